@@ -70,9 +70,9 @@ import { createClusterSeeds } from '../activities/store/cluster-seeds.ts';
 import { createIssuedKubeconfigs } from '../activities/store/issued-kubeconfigs.ts';
 import { unlockStore } from '../activities/store/unlock-store.ts';
 import { createSupportActivities } from '../activities/support/support-activities.ts';
-import { createTakeOverActivities } from '../activities/temporal/take-over-activities.ts';
+import { createClusterMarks } from '../activities/continuation/cluster-marks.ts';
+import { createContinuationActivities } from '../activities/continuation/continuation-activities.ts';
 import { createClusterLookup, createStepLookup, ifFound, isRunning, type RestingCluster } from '../activities/temporal/lookups.ts';
-import { createOlderWorkflows, type TakeOverStart } from '../activities/temporal/older-workflows.ts';
 import { createPatchSchedules } from '../activities/temporal/patch-schedules.ts';
 import type { ScheduleStart } from '../activities/temporal/schedules.ts';
 import { createRunOnHost, isPolled } from '../activities/temporal/run-on-host.ts';
@@ -87,14 +87,7 @@ import type { ClusterObservation } from '../domain/state/observation.ts';
 import { describeEndpoint, dockerEndpoint } from '../config/docker-endpoint.mjs';
 import packageJson from '../package.json' with { type: 'json' };
 import { readClusterSummary } from '../workflows/contracts/cluster-summary.ts';
-import {
-  controlTaskQueue,
-  generationOf,
-  workflowGeneration,
-  hostTaskQueue,
-  workflowTypes,
-  type AutoscaleInput,
-} from '../workflows/contracts/contracts.ts';
+import { controlTaskQueue, hostTaskQueue, workflowTypes, type AutoscaleInput } from '../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId, alertsSignal, pageSignal } from '../workflows/contracts/messages.ts';
 import { clusterNameKey, startUnlisted, clusterHealthyKey } from '../workflows/contracts/search-attributes.ts';
 import { composeBackups, serverTools } from './backups.ts';
@@ -116,6 +109,8 @@ import { createRehearsalActivities } from '../activities/backup-server/rehearsal
 import { createRiskActivities } from '../activities/watch/risk-activities.ts';
 import { composeMirrors, connectMirrors } from './mirrors.ts';
 import { createMirrorActivities } from '../activities/mirror/mirror-activities.ts';
+import { composeKeeper } from './continuation.ts';
+import type { ClusterRecord } from '../activities/store/cluster-record.ts';
 
 const workerVersion: string = packageJson.version;
 
@@ -178,11 +173,17 @@ export async function composeActivities(
     now,
   };
 
+  const marks = createClusterMarks(services);
+  const keeper = composeKeeper(services, { client, store, marks });
+  /** True if this installation must leave a cluster alone, because it is another's or has moved on from its stored state. */
+  const isHeld = async (uid: string) => (await fence.isTaken(uid)) || (await records.load(uid))?.work?.movedOn !== undefined;
+  const recorded = (record: ClusterRecord) => mirrors.recorded(record).then(() => keeper.recorded(record));
+  const ofPlans = createPlanActivities(services);
   const serving = { ...services, toolsOf: serverTools };
   const ofInventory = createInventoryActivities({ ...hosts, forgetNode, box, now });
   const { planClusterRelease, ...ofRelease } = createClusterReleaseActivities({ ...services, ...hosts });
   const local = {
-    ...createRecordActivities({ ...services, recorded: mirrors.recorded }, createStepLookup(client.workflow)),
+    ...createRecordActivities({ ...services, recorded, continueCluster: keeper.continueCluster }, createStepLookup(client.workflow)),
     ...createRecoveryRequestActivities(services),
     ...createSurveyActivities(services),
     ...createRecoverOntoActivities({
@@ -203,6 +204,7 @@ export async function composeActivities(
     ...createPatchScheduleActivities(services),
     ...createRequestActivities({
       ...services,
+      continueCluster: keeper.continueCluster,
       findMoved: (hostKey, before) => hosts.inventory.findMoved(hostKey, before),
       findJumpHost: (target) => findJumpAccess(hosts.inventory, target),
       describe: async () => {
@@ -219,14 +221,17 @@ export async function composeActivities(
       histories: createWorkflowHistories({ client: client.workflow, clusterWorkflowId, clusterQuery: clusterQuery.name }),
       observe: (asked): Promise<ClusterObservation> => routed.observeCluster(asked),
     }),
-    ...createPlanActivities(services),
+    ...ofPlans,
+    // A cluster that did not answer when the worker started is compared with the store before the planner acts on its first answer.
+    observePlanFacts: async (request: Parameters<typeof ofPlans.observePlanFacts>[0]) =>
+      (await Promise.all([ofPlans.observePlanFacts(request), keeper.compare(request.cluster.uid)]))[0],
     ...createPreviewActivities({ ...services, apiClients }),
     ...createNoticeActivities({
       ...defined({ webhook: config.webhook, webUi: config.webUi }),
       namespace: client.options.namespace,
       count: countNotices(),
     }),
-    ...createAdoptActivities(services),
+    ...createAdoptActivities({ ...services, ...hosts }, marks),
     planClusterRelease,
     ...ofInventory,
     runReinstall: (request: { readonly name: string }) =>
@@ -237,9 +242,9 @@ export async function composeActivities(
       addresses: providers.ssh.addresses,
       isServing: isServingOnHosts(hosts.inventory),
     }),
-    ...createProvisionerActivities({ ...hosts, store, records, isTaken: fence.isTaken, now }),
+    ...createProvisionerActivities({ ...hosts, store, records, isTaken: isHeld, now }),
     ...createCommandActivities({ client: client.workflow, start: clusterStart }),
-    ...createTakeOverActivities({ older: createOlderWorkflows({ client, start: takeOverStart }) }),
+    ...createContinuationActivities(services, keeper),
   };
   // Workers on several hosts can share the store only if it is PostgreSQL.
   const isShared = config.store.kind !== 'directory';
@@ -311,7 +316,7 @@ export async function composeActivities(
     host: config.host,
     met: (record) => [autoscaler, mirrors].forEach(({ meet }) => meet(record)),
     findCluster: clusters.find,
-    records: { load: async (uid) => ((await fence.isTaken(uid)) ? undefined : records.load(uid)) },
+    records: { load: async (uid) => ((await keeper.compare(uid).then(() => isHeld(uid))) ? undefined : records.load(uid)) },
     look: createControlPlaneLook({ ...services, measure: createMeasureControlPlane(services) }),
   });
   const { logger } = Runtime.instance();
@@ -323,6 +328,7 @@ export async function composeActivities(
       ...createFleetActivities({ ...services, store, routed, findResting: (name) => findResting(client, name) }),
     },
     host,
+    keeper,
     /** Health checks of this host's control planes. */
     watch,
     /** The providers' event sources, which report immediately when a machine of a cluster has stopped. */
@@ -330,7 +336,13 @@ export async function composeActivities(
     /** Runs until aborted: cleans up SSH hosts that are reachable again, and starts the pools' workflows. */
     maintainHosts: async (signal: AbortSignal) => {
       await Promise.all([
-        maintainHosts({ ...hosts, forgetNode, signal, warn }),
+        maintainHosts({
+          ...hosts,
+          forgetNode,
+          signal,
+          warn,
+          mayClean: async () => (await records.list()).every(({ work }) => !work?.movedOn),
+        }),
         keepPoolsStarted({
           client: client.workflow,
           pools: hosts.inventory.pools,
@@ -391,15 +403,6 @@ const patchStart: ScheduleStart = {
   scheduleId: (cluster) => `${clusterWorkflowId(cluster)}/patch-schedule`,
   workflowId: (cluster) => `${clusterWorkflowId(cluster)}/patch/scheduled`,
   searchAttributes: (cluster) => [{ key: clusterNameKey, value: cluster }],
-};
-
-const takeOverStart: TakeOverStart = {
-  isOlder: (taskQueue) => (generationOf(taskQueue) ?? workflowGeneration) < workflowGeneration,
-  taskQueue: controlTaskQueue,
-  searchAttributes: (workflowId) => {
-    const [kind, cluster] = workflowId.split('/');
-    return kind === 'cluster' && cluster !== undefined ? [{ key: clusterNameKey, value: cluster }] : [];
-  },
 };
 
 /** Timeout for signalling alerts to a cluster's workflow. Short, because Alertmanager waits for the answer and retries on failure. */

@@ -5,7 +5,6 @@ import { Runtime, type Worker, type WorkerOptions } from '@temporalio/worker';
 import { receiveAlerts } from '../activities/alerts/alert-receiver.ts';
 import { keepWatching, listenForEnds } from '../activities/watch/watch-control-planes.ts';
 import { payloadConverter } from '../api/encrypted-payloads.ts';
-import { controlTaskQueue, takeOverWorkflowId, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { ActivityGuard } from './activity-interceptor.ts';
 import { findWorkflows } from './bundle-workflows.ts';
 import { claimNamespace } from './claim-namespace.ts';
@@ -83,12 +82,8 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const host = await createHostWorkers(common, { ...workflows, host: config.host, activities: activities.host });
   freeBuffersEarly();
 
-  await client.workflow.start(workflowTypes.takeOver, {
-    workflowId: takeOverWorkflowId,
-    taskQueue: controlTaskQueue,
-    workflowIdConflictPolicy: 'USE_EXISTING',
-    staticSummary: 'take over the clusters of an older Slipway',
-  });
+  // Before the first task is taken, because Temporal's database may be an older copy with steps that must not go on.
+  const keepContinuing = await activities.keeper.start();
   await acceptReaders(client.workflow);
 
   const stopped = new AbortController();
@@ -102,6 +97,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const listening = activities.ends.map((ends) =>
     listenForEnds(watch, { ends, signal, failed: warnOf('Docker events are unavailable; stopped machines are found by polling') }),
   );
+  const continuing = client.withAbortSignal(signal, () => keepContinuing(signal));
   const tending = activities.maintainHosts(signal);
   const rotating = keepRotatingLogs(join(slipwayHome(env), 'logs'), { signal, failed: warnOf('a log could not be rotated') });
   const workers = [control, ...host];
@@ -112,7 +108,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   await runWorkers(workers).finally(() => stopped.abort());
   alerts?.close();
   alerts?.closeAllConnections();
-  await Promise.all([counting, watching, tending, rotating, keeping, renewing, ...listening]);
+  await Promise.all([counting, watching, continuing, tending, rotating, keeping, renewing, ...listening]);
   await activities.close();
   await temporal.close();
 }

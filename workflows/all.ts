@@ -49,5 +49,4 @@ export { configureMachine } from './steps/configure-machine.ts';
 export { closeEndpoints, moveClients, openEndpoint } from './steps/move-endpoint.ts';
 export { upgradeMachine } from './steps/upgrade-machine.ts';
 export { uploadConfig } from './steps/upload-config.ts';
-export { takeOverClusters } from './requests/take-over-clusters.ts';
 export { tellPeople } from './cluster/tell-people.ts';

@@ -1,43 +1,115 @@
 import { defined } from '../../api/defined.ts';
+import { decideRunningAdoption, ownerNameOf, roleOf, type RunningAdoption, type RunningCluster } from '../../domain/adopt/adopt-running.ts';
+import { withMarkedTemplates, withPools } from '../../domain/adopt/moved-on.ts';
 import type { AdoptableCluster } from '../../domain/recovery/adopt.ts';
-import { ClusterNotFoundError } from '../requests/request-errors.ts';
+import { countersAfterLoss, withUnfinished, type FoundMachine, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
+import { kindOf } from '../../domain/state/owner.ts';
+import { userSettingsOf } from '../../domain/state/standing.ts';
+import type { ClusterMarks } from '../continuation/cluster-marks.ts';
+import type { HostDeps } from '../hosts/inventory.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
+import { findMachines } from '../recovery/find-machines.ts';
+import { AdmissionRefusedError } from '../requests/request-errors.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
+import type { ClusterRecord } from '../store/cluster-record.ts';
+import { SecretNotFoundError } from '../store/errors.ts';
+import { adoptRunning } from './adopt-running.ts';
 
-/** Finds what is left of a cluster whose workflow is gone: its record, machines and Nodes. Reads only. */
-export function createAdoptActivities({ host, records, provider, workload }: Services) {
+/** Finds what is left of a cluster whose record has only a part of its state: its machines and Nodes. Reads only. */
+export async function findAdoptable(
+  { host, provider, workload }: Services,
+  record: ClusterRecord,
+  signal: AbortSignal,
+): Promise<AdoptableCluster> {
+  const { identity, allocation, desired, revision, version, createdAt, standing } = record;
+  const machines = await provider.machines.list(identity, signal);
+  const access = allocation && apiAccess({ cluster: identity, allocation });
+  const answers = access !== undefined && (await workload.isReady(access, signal));
+  const nodes = answers ? await workload.listNodes(access, signal) : [];
   return {
-    async findAdoptableCluster(request: { name: string }): Promise<AdoptableCluster> {
+    identity,
+    host: allocation?.host ?? host,
+    desired,
+    revision,
+    version,
+    createdAt,
+    ...defined({ allocation, standing }),
+    machines: record.machines,
+    // If the API server does not answer, the load balancer may be stopped too. After the adoption, the cluster workflow then creates or
+    // starts the network and load balancer as needed.
+    infrastructurePresent: answers,
+    provisioned: machines.filter((machine) => machine.state === 'running').map((machine) => machine.machine),
+    nodes: nodes.map((node) => node.name),
+  };
+}
+
+const source = 'the store';
+
+export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterMarks) {
+  const { records, secrets, workload, now } = deps;
+
+  const readRecord = async (name: string) => {
+    const record = await records.findByName(name);
+    const hasKeys = await secrets.loadPki(record?.identity.uid ?? 'none').then(
+      () => true,
+      (error: unknown) => (error instanceof SecretNotFoundError ? false : Promise.reject(error)),
+    );
+    if (record?.allocation !== undefined && hasKeys) return { ...record, allocation: record.allocation };
+    throw new AdmissionRefusedError(
+      `the store was copied before cluster ${name} had its keys. Put a newer copy back, or take the keys from a backup: slipway adopt cluster/${name} --key FILE`,
+    );
+  };
+
+  return {
+    /**
+     * Finds out what a cluster has become since its stored state, and makes the claims of addresses and hosts follow. Only reads from the
+     * cluster.
+     * @throws AdmissionRefusedError
+     */
+    async findMovedCluster({ name, leavesUnknown }: { readonly name: string; readonly leavesUnknown: boolean }): Promise<RunningCluster> {
       const signal = cancellationSignal();
-      const record = await records.findByName(request.name);
-      if (record === undefined || record.fromBackup !== undefined) {
-        throw new ClusterNotFoundError(
-          `the store holds no cluster ${request.name} to adopt. For a cluster of a lost installation, add --key FILE. For a cluster that was made with kubeadm, use: slipway adopt kubeadm`,
-        );
-      }
-      const { identity, allocation } = record;
-      const machines = await provider.machines.list(identity, signal);
-      const scope = allocation === undefined ? undefined : { cluster: identity, allocation };
-      const access = scope === undefined ? undefined : apiAccess(scope);
-      const answers = access !== undefined && (await workload.isReady(access, signal));
-      const nodes = answers ? await workload.listNodes(access, signal) : [];
-      return {
-        identity,
-        host: allocation?.host ?? host,
-        desired: record.desired,
-        revision: record.revision,
-        version: record.version,
+      const { identity: cluster, allocation, standing = {}, ...record } = await readRecord(name);
+      const access = apiAccess({ cluster, allocation });
+      const [{ mark }, answers] = await Promise.all([marks.read({ cluster, allocation }), workload.isReady(access, signal)]);
+      const found = await findMachines(deps, { identity: cluster, allocation }, signal);
+      const nodes = answers ? await workload.readNodes(access, signal) : found.map(asNode);
+      const pools = nodes.flatMap((node) => (roleOf(node) === 'worker' ? (ownerNameOf(node) ?? []) : []));
+      // A value that a command had set is outdated too, and must not stand against the newest manifest.
+      const { overrides: _overrides, ...sayings } = userSettingsOf(standing);
+      const lost: LostCluster = {
+        identity: cluster,
+        host: allocation.host,
+        allocation,
         createdAt: record.createdAt,
-        ...defined({ allocation }),
+        desired: withPools(record.desired, pools),
+        revision: Math.max(record.revision, mark?.revision ?? 0),
+        ...countersAfterLoss({ ...record, version: Math.max(record.version, mark?.version ?? 0) }, now()),
         machines: record.machines,
-        ...defined({ standing: record.standing }),
-        // If the API server does not answer, the load balancer may be stopped too. After the adoption, the cluster workflow then creates or
-        // starts the network and load balancer as needed.
-        infrastructurePresent: answers,
-        provisioned: machines.filter((machine) => machine.state === 'running').map((machine) => machine.machine),
-        nodes: nodes.map((node) => node.name),
+        sayings,
+        found,
       };
+      const createdAt = Math.max(record.createdAt, ...record.machines.map((machine) => machine.createdAt));
+      const { desired, machines, keptAside, reasons } = answers
+        ? await adoptRunning(deps, { lost, backupAt: createdAt, leavesUnknown, source, signal })
+        : fromMachines(lost, createdAt);
+      const named = new Set(nodes.map((node) => node.name));
+      const unfinished = (await findMachines(deps, lost, signal)).filter((machine) => !named.has(machine.name));
+      const all = withUnfinished({ ...lost, desired, machines: withMarkedTemplates(machines, mark) }, unfinished, now());
+      const changes = [...reasons, ...unfinished.map((machine) => `Machine ${machine.name} has no Node, and will be removed`)];
+      return { ...lost, desired, machines: all, keptAside, changes };
     },
   };
+}
+
+/** Takes the provider's machines for the Nodes of a cluster whose API does not answer, so that a restart or a recovery knows them all. */
+function fromMachines(lost: LostCluster, createdAt: number): RunningAdoption {
+  const adoption = decideRunningAdoption({ backup: { ...lost, createdAt }, nodes: lost.found.map(asNode), leavesUnknown: false, source });
+  if (adoption.action === 'adopt') return adoption;
+  return { ...lost, action: 'adopt', keptAside: [], reasons: ['its API does not answer, and none of its control planes is found'] };
+}
+
+function asNode({ name, version, role, owner, ...place }: FoundMachine) {
+  const annotations = { 'cluster.x-k8s.io/owner-kind': kindOf(role), 'cluster.x-k8s.io/owner-name': owner };
+  return { name, version, place, annotations, labels: {}, taints: [] };
 }

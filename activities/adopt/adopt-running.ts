@@ -16,13 +16,19 @@ import type { Services } from '../runtime/services.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 
 type Deps = Services & HostDeps;
-type Request = { readonly lost: LostCluster; readonly backupAt: number; readonly leavesUnknown: boolean; readonly signal: AbortSignal };
+type Request = {
+  readonly source?: string;
+  readonly lost: LostCluster;
+  readonly backupAt: number;
+  readonly leavesUnknown: boolean;
+  readonly signal: AbortSignal;
+};
 
 /**
  * Compares a running cluster with its backup, and makes the claims of hosts follow its Nodes. Only reads from the cluster.
  * @throws AdmissionRefusedError
  */
-export async function adoptRunning(deps: Deps, { lost, backupAt, leavesUnknown, signal }: Request): Promise<RunningAdoption> {
+export async function adoptRunning(deps: Deps, { lost, backupAt, signal, ...how }: Request): Promise<RunningAdoption> {
   const { workload, inventory } = deps;
   const { identity: cluster, allocation } = lost;
   const access = apiAccess({ cluster, allocation });
@@ -39,7 +45,7 @@ export async function adoptRunning(deps: Deps, { lost, backupAt, leavesUnknown, 
   const hostOf = (name: string): Host | undefined =>
     (hosts.find(({ node }) => node === name) ?? hosts.find(({ node, claim }) => !node && claim?.machine === name))?.host;
   const placeOf = (name: string): RunningNode['place'] => {
-    const [known, host] = [lost.machines.find((machine) => machine.name === name), hostOf(name)];
+    const [known, host] = [[...lost.machines, ...lost.found].find((machine) => machine.name === name), hostOf(name)];
     if (host === undefined) return known && !known.ssh ? { uid: known.uid, address: known.address, sshPort: known.sshPort } : undefined;
     return { uid: known?.uid ?? randomUUID(), address: host.address, ...placeOn(host), ...defined({ failureDomain: host.failureDomain }) };
   };
@@ -47,7 +53,7 @@ export async function adoptRunning(deps: Deps, { lost, backupAt, leavesUnknown, 
     const version = listed.find(({ name }) => name === node.name)?.kubeletVersion;
     return version === undefined ? [] : [{ ...node, version, ...defined({ place: placeOf(node.name) }) }];
   });
-  const question = { backup: { ...lost, createdAt: backupAt }, nodes, leavesUnknown };
+  const question = { backup: { ...lost, createdAt: backupAt }, nodes, ...how };
   const { action, reasons, machines } = decideRunningAdoption(question);
   if (action === 'refuse') {
     const otherwise = nodes.some((node) => node.place === undefined && roleOf(node) === 'control-plane')

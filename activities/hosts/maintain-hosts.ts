@@ -10,6 +10,8 @@ type Deps = HostDeps & {
   readonly forgetNode: ForgetNode;
   readonly signal: AbortSignal;
   readonly everyMs?: number;
+  /** False while the inventory may be an older copy, in which a host that serves again is still in quarantine. */
+  readonly mayClean?: () => Promise<boolean>;
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
 };
 
@@ -24,7 +26,8 @@ export async function maintainHosts(deps: Deps): Promise<void> {
     if (signal.aborted) return;
     try {
       const waiting = (await inventory.list()).filter(isWaiting);
-      await Promise.all([...waiting.map((entry) => tend(deps, entry)), lookAtUsedHosts(deps, signal)]);
+      const due = waiting.length > 0 && (await deps.mayClean?.()) === false ? [] : waiting;
+      await Promise.all([...due.map((entry) => tend(deps, entry)), lookAtUsedHosts(deps, signal)]);
     } catch (error) {
       if (!signal.aborted) warn('the periodic check of hosts failed', { reason: String(error) });
     }

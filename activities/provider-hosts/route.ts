@@ -20,6 +20,7 @@ import type { createSupportActivities } from '../support/support-activities.ts';
 import { HostAwayError, type RunOnHost } from '../temporal/run-on-host.ts';
 import type { createRiskActivities } from '../watch/risk-activities.ts';
 import type { createLookActivities } from '../backup-server/look-activities.ts';
+import type { createContinuationActivities } from '../continuation/continuation-activities.ts';
 
 type Activities = Pick<
   ReturnType<typeof createRequestActivities>,
@@ -32,6 +33,7 @@ type Activities = Pick<
   ReturnType<typeof createLookActivities> &
   ReturnType<typeof createObserveActivities> &
   ReturnType<typeof createAdoptActivities> &
+  Pick<ReturnType<typeof createContinuationActivities>, 'continueCluster'> &
   ReturnType<typeof createSeedActivities> &
   ReturnType<typeof createSurveyActivities> &
   ReturnType<typeof createSupportActivities>;
@@ -76,6 +78,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
 
   const hasOthers = (hosts: readonly string[]): boolean => hosts.some((host) => host !== own);
 
+  const hostOfStored = async (name: string) => (hasOthers(await listHosts()) ? hostOf(name) : own);
   const hostOfBackup = async (request: Input<'seedCluster'>): Promise<string> => {
     const hosts = await listHosts();
     if (!hasOthers(hosts)) return own;
@@ -170,8 +173,8 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
       return on(needsMachines ? await hostOf(request.name) : own, 'collectSupport', request);
     },
 
-    findAdoptableCluster: async (request) =>
-      on(hasOthers(await listHosts()) ? await hostOf(request.name) : own, 'findAdoptableCluster', request),
+    continueCluster: async (request) => on(await hostOfStored(request.name), 'continueCluster', request),
+    findMovedCluster: async (request) => on(await hostOfStored(request.name), 'findMovedCluster', request),
     observePlanFacts: async (request) => on(await hostAt(request.cluster, request.allocation), 'observePlanFacts', request),
     surveyCluster: async (request) => on(await hostAt(request.cluster, request.allocation), 'surveyCluster', request),
     previewReleases: async (request) =>

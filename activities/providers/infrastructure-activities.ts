@@ -18,7 +18,8 @@ export function createInfrastructureActivities({ provider, secrets, waitForSsh }
   const ensureMachine = async (task: ProvisionedMachine): Promise<void> => {
     const { cluster, machine, serviceSubnets } = task;
     // Generates only SSH keys. Certificate authorities are created with the cluster's infrastructure, as the manifest may provide them.
-    const [sshAuthorizedKey, hostKey] = await Promise.all([secrets.ensureSshKey(cluster), secrets.ensureHostKey(cluster.uid, machine.uid)]);
+    const sshAuthorizedKey = await secrets.ensureSshKey(cluster);
+    const hostKey = await secrets.ensureHostKey(cluster.uid, machine.uid);
     await provider.machines.ensure(
       {
         ...machineOf(task),

@@ -4,7 +4,6 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { mapSecrets } from '../../api/secrets/map-secrets.ts';
 import type { RunningCluster } from '../../domain/adopt/adopt-running.ts';
 import { keepTemplates } from '../../domain/recovery/keep-templates.ts';
-import { sshReach } from '../../domain/network/reach.ts';
 import { countersAfterLoss, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { userSettingsOf } from '../../domain/state/standing.ts';
 import { adoptRunning } from '../adopt/adopt-running.ts';
@@ -18,13 +17,14 @@ import type { Services } from '../runtime/services.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import { ClusterDeletedError, RecordConflictError } from '../store/errors.ts';
 import { restoreHosts, setAsideChanged } from './restore-hosts.ts';
+import { findMachines } from './find-machines.ts';
 
 /** Identifies the backup to restore from. `uid` is the cluster UID that was read from the backup when it was verified. */
 export type SeedRequest = { readonly name: string; readonly uid: string; readonly id: string };
 
 /** Restores a cluster's record, secrets, hosts and pools from a backup if the store or the cluster's workflow lost them. */
 export function createSeedActivities(deps: Services & RestoreDeps & { readonly fence: Fence }) {
-  const { host, catalog, keys, records, secrets, provider, inventory, fence } = deps;
+  const { host, catalog, keys, records, secrets, inventory, fence } = deps;
   const findRecord = async ({ name, uid }: SeedRequest): Promise<ClusterRecord | undefined> => {
     const live = await records.findByName(name);
     if (live !== undefined && live.identity.uid !== uid) {
@@ -92,14 +92,6 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
     };
   };
 
-  /** Returns the cluster's machines that exist, and reserves their addresses and ports. */
-  const findMachines = async ({ identity: cluster, allocation }: LostCluster, signal: AbortSignal): Promise<LostCluster['found']> => {
-    const found = await provider.machines.list(cluster, signal);
-    const places = Object.fromEntries(found.map((machine) => [machine.machine, { address: machine.address, ...sshReach(machine) }]));
-    await provider.addresses.restoreClaims({ cluster, allocation, places }, signal);
-    return found.map(({ machine, machineUid, state: _state, ...facts }) => ({ name: machine, uid: machineUid, ...facts }));
-  };
-
   /** Fences the old installation off, and returns a warning for each place without the mark. */
   const takeOver = async ({ identity }: LostCluster, signal: AbortSignal): Promise<readonly string[]> =>
     (await fence.takeOver(identity, signal)).map((place) => `${place} could not be marked against the old installation`);
@@ -115,28 +107,33 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
       if (isTakeOver) await restoreHosts(inventory, saved);
       await restorePools(deps, saved);
       if (isTakeOver) await setAsideChanged(deps, lost.identity, signal);
-      const found = await findMachines(lost, signal);
+      const found = await findMachines(deps, lost, signal);
       if (isTakeOver) for (const warning of await takeOver(lost, signal)) log.warn(warning, { cluster: request.name });
       return { ...lost, desired: toRestore, found };
     },
 
     /** Prepares the store for the adoption of a lost cluster that still runs. @throws as seedCluster, and AdmissionRefusedError */
-    async seedRunningCluster(request: SeedRequest & { readonly leavesUnknown: boolean }): Promise<RunningCluster> {
+    async seedRunningCluster(
+      request: SeedRequest & { readonly leavesUnknown: boolean },
+    ): Promise<RunningCluster & { readonly hasMovedOn?: true }> {
       const signal = cancellationSignal();
       const { name, leavesUnknown } = request;
       const existing = await findRecord(request);
-      if (await deps.isManaged(name)) {
+      // A cluster that has moved on may need the backup's keys and hosts, which an older store lacks.
+      const hasMovedOn = existing?.work?.movedOn !== undefined;
+      if (!hasMovedOn && (await deps.isManaged(name))) {
         throw new AdmissionRefusedError(`Slipway already manages cluster ${name}: slipway describe cluster ${name}`);
       }
-      if (existing !== undefined && existing.fromBackup === undefined) {
+      if (!hasMovedOn && existing !== undefined && existing.fromBackup === undefined) {
         throw new AdmissionRefusedError(`the store still has cluster ${name}, so it needs no backup: slipway adopt cluster/${name}`);
       }
       const { lost, saved, backupAt } = await seed(request, signal);
       await restoreHosts(inventory, { ...saved, hosts: [...saved.hosts, ...hostsOfPools(saved.pools)] });
       const { desired, machines, keptAside, reasons } = await adoptRunning(deps, { lost, backupAt, leavesUnknown, signal });
-      await findMachines(lost, signal);
+      await findMachines(deps, lost, signal);
       await restorePools(deps, { ...saved, machines, isRunning: true });
-      return { ...lost, desired, machines, keptAside, changes: [...reasons, ...(await takeOver(lost, signal))] };
+      const changes = [...reasons, ...(await takeOver(lost, signal))];
+      return { ...lost, desired, machines, keptAside, changes, ...(hasMovedOn && { hasMovedOn }) };
     },
   };
 }

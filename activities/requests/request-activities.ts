@@ -49,6 +49,7 @@ export type InstallationDescription = EngineDescription & {
 /** Activities of the short workflows that the CLI starts. Answers with secrets are sealed to the CLI's key. */
 export function createRequestActivities(
   deps: Services & {
+    readonly continueCluster: (name: string) => Promise<void>;
     readonly findMoved: Inventory['findMoved'];
     readonly findJumpHost: (target: Pick<SshTarget, 'host' | 'port' | 'hostKey'>) => Promise<JumpAccess | undefined>;
     readonly describe: () => Promise<EngineDescription & { readonly workerVersion: string }>;
@@ -71,9 +72,10 @@ export function createRequestActivities(
     async admitCluster(request: { desired: DesiredCluster; host?: string }): Promise<Admitted> {
       const { desired } = request;
       const uid = await records.reserveUid(desired.name);
-      if ((await records.load(uid)) !== undefined && !(await deps.isManaged(desired.name))) {
+      const lacksWorkflow = async () => (await records.load(uid)) !== undefined && !(await deps.isManaged(desired.name));
+      if ((await lacksWorkflow()) && (await deps.continueCluster(desired.name).then(lacksWorkflow))) {
         throw new AdmissionRefusedError(
-          `cluster ${desired.name} is in the store (UID ${uid}), but Temporal has no workflow for it: its database was lost or replaced. Nothing was changed. Run: slipway adopt cluster/${desired.name}`,
+          `cluster ${desired.name} is in the store (UID ${uid}), but Temporal has no workflow for it. Nothing was changed. Run: slipway adopt cluster/${desired.name}`,
         );
       }
       await checkImages(provider, desired);

@@ -1,11 +1,15 @@
 import { z } from 'zod';
+import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
-import type { Standing } from '../../domain/state/standing.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { standingOf, type Standing } from '../../domain/state/standing.ts';
 import { StoreVersionError } from './errors.ts';
 import { parseJson } from './store-json.ts';
+
+type OwnField = 'schemaVersion' | 'version' | 'identity' | 'desired' | 'revision' | 'allocation' | 'machines' | 'createdAt';
 
 /** A cluster as the store records it. Contains enough to manage the cluster again after Temporal's database was lost. */
 export type ClusterRecord = {
@@ -21,6 +25,8 @@ export type ClusterRecord = {
   readonly machines: readonly Machine[];
   /** Cluster state that is not in the manifest, such as pauses and settings made with CLI commands. Undefined if there is none. */
   readonly standing?: Standing;
+  /** The rest of the cluster's state, such as operations and steps. Undefined in records of Slipway 0.3.0 and older, and of backups. */
+  readonly work?: Omit<ClusterState, OwnField | keyof Standing>;
   /** True while the record is a backup's copy that no cluster workflow has saved again. It may be far behind the cluster. */
   readonly fromBackup?: true;
   /** When the cluster was created, in epoch milliseconds of workflow time. */
@@ -30,6 +36,21 @@ export type ClusterRecord = {
   /** True if `slipway release` has left the cluster running. `deletedAt` is then the time of the release. */
   readonly isReleased?: true;
 };
+
+export function recordOf(state: ClusterState): ClusterRecord {
+  const { schemaVersion, version, identity, desired, revision, allocation, machines, createdAt, ...rest } = state;
+  const standing = standingOf(state);
+  const work = { ...rest };
+  for (const key of Object.keys(standing)) Reflect.deleteProperty(work, key);
+  const optional = defined({ allocation, standing: Object.keys(standing).length === 0 ? undefined : standing });
+  return { schemaVersion, version, identity, desired, revision, machines, createdAt, ...optional, work };
+}
+
+/** Returns the state that a record was made of. Undefined if the record has only a part of it. */
+export function stateOf(record: ClusterRecord): ClusterState | undefined {
+  const { work, standing, fromBackup: _fromBackup, deletedAt: _deletedAt, isReleased: _isReleased, ...rest } = record;
+  return work && { ...rest, ...standing, ...work };
+}
 
 const SCHEMA_VERSION = 1;
 

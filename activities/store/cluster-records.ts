@@ -7,14 +7,15 @@ import { ClusterCache } from '../runtime/cluster-cache.ts';
 import type { Store } from '../seams/store.ts';
 import { appendJournal, readJournal } from './cluster-journal.ts';
 import { listUids, reserveUid, takeName } from './cluster-names.ts';
-import { decodeRecord, type ClusterRecord } from './cluster-record.ts';
-import { listRevisions, saveRevision, type ClusterRevision } from './cluster-revisions.ts';
+import { decodeRecord, recordOf, type ClusterRecord } from './cluster-record.ts';
+import { listRevisions, putRevision, saveRevision, type ClusterRevision } from './cluster-revisions.ts';
 import { createClusterSeeds } from './cluster-seeds.ts';
 import { RecordConflictError } from './errors.ts';
 import { assertReferencesOnly } from './secret-references.ts';
 import { encodeJson, parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 import { markDeleted, readDeletedAt, readTombstone, tombstoneKey } from './tombstones.ts';
+import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
 
 export type ClusterRecords = {
   /**
@@ -30,6 +31,8 @@ export type ClusterRecords = {
   listByName(name: string): Promise<readonly ClusterIncarnation[]>;
   /** Lists the live clusters, sorted by UID. Reads only the records that have changed since this process last read them. */
   list(): Promise<readonly ClusterRecord[]>;
+  /** Like `list`, and also the clusters whose deletion or release has not reached its last phase, which removes their secrets. */
+  listUnended(): Promise<readonly ClusterRecord[]>;
   /** Lists the live clusters whose records have alerts, without reading the others. */
   listAlerted(): Promise<readonly ClusterRecord[]>;
   /** Returns the UID reserved for this cluster name. Reserves a new UID if there is none or if its cluster was deleted. */
@@ -46,6 +49,13 @@ export type ClusterRecords = {
    * @throws RecordConflictError if the revision exists with another specification, PlainSecretError
    */
   saveRevision(uid: string, revision: number, content: Omit<ClusterRevision, 'revision'>): Promise<void>;
+  /**
+   * Saves a cluster's whole state, and before it the revision that the state refers to. A revision is final once a record refers to it.
+   * Until then it is replaced, because its workflow may have ended between the two writes.
+   * @returns the record
+   * @throws as `save`
+   */
+  saveState(state: ClusterState): Promise<ClusterRecord>;
   /** Lists the cluster's revisions, oldest first. */
   listRevisions(uid: string): Promise<readonly ClusterRevision[]>;
   markDeleted(uid: string, at: number, how?: 'released'): Promise<void>;
@@ -95,16 +105,29 @@ export function createClusterRecords(store: Store): ClusterRecords {
     return { ...live, ...tombstone };
   };
 
-  const list = async (): Promise<readonly ClusterRecord[]> => {
+  const list = async ({ withEnding = false } = {}): Promise<readonly ClusterRecord[]> => {
     const keys = new Set(await store.list('clusters/'));
     // The store lists keys in sorted order, so the last key of each cluster is its newest record.
     const newest = new Map([...keys].flatMap((key) => (RECORD_KEY.exec(key)?.slice(1) ?? []).map((uid) => [uid, key] as const)));
-    const live = [...newest].filter(([uid]) => !keys.has(tombstoneKey(uid)));
+    const isEnding = (uid: string): boolean => withEnding && keys.has(clusterKey(uid, 'secrets', 'pki'));
+    const live = [...newest].filter(([uid]) => !keys.has(tombstoneKey(uid)) || isEnding(uid));
     const records = await Promise.all(live.map(async ([uid, key]) => (known.get(uid)?.key === key ? known.get(uid)?.record : load(uid))));
     return records.filter((record) => record !== undefined);
   };
 
-  return {
+  const records: ClusterRecords = {
+    async saveState(state) {
+      const { identity, revision, desired, createdAt } = state;
+      const [before, record] = [await loadNewest(identity.uid), recordOf(state)];
+      if (before?.work === undefined || before.revision < revision) {
+        const { actor = '', reason = '', startedAt: at = createdAt } = currentOperation(state) ?? {};
+        const isFinal = before !== undefined && before.revision >= revision;
+        await putRevision(store, identity.uid, { revision, desired, actor, reason, at }, { isFinal });
+      }
+      await records.save(record);
+      known.set(identity.uid, { key: recordKey(record), record });
+      return record;
+    },
     async save(record) {
       assertReferencesOnly(record.desired);
       const { uid, installation, name } = record.identity;
@@ -114,8 +137,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
             'changed. Start the worker with the store that the cluster was made with.',
         );
       }
-      // Pads the version with zeros, so that keys sort by number.
-      const key = clusterKey(uid, 'records', `${String(record.version).padStart(VERSION_DIGITS, '0')}.json`);
+      const key = recordKey(record);
       const bytes = encodeJson(record);
       if (!(await store.createIfAbsent(key, bytes))) await assertSameContent(store, key, bytes);
       if ((record.standing?.alerts ?? []).length > 0) await store.createIfAbsent(`${ALERTED}${uid}`, new Uint8Array());
@@ -124,7 +146,8 @@ export function createClusterRecords(store: Store): ClusterRecords {
       return older.includes(key) ? 'superseded' : 'saved';
     },
     load,
-    list,
+    list: () => list(),
+    listUnended: () => list({ withEnding: true }),
     async listAlerted() {
       const found = (await store.list(ALERTED)).map(async (key) => {
         const record = await load(key.slice(ALERTED.length));
@@ -168,6 +191,12 @@ export function createClusterRecords(store: Store): ClusterRecords {
     appendJournal: (uid, ...entries) => appendJournal(store, uid, entries),
     readJournal: (uid) => readJournal(store, uid),
   };
+  return records;
+}
+
+/** Pads the version with zeros, so that keys sort by number. */
+function recordKey({ identity, version }: ClusterRecord): string {
+  return clusterKey(identity.uid, 'records', `${String(version).padStart(VERSION_DIGITS, '0')}.json`);
 }
 
 /** Accepts a retry that saves the same cluster record again. Different content under the same version means that there are two writers. */

@@ -30,7 +30,7 @@ export const revisionSchema = z.custom<ClusterRevision>((value) => envelopeSchem
 
 export async function saveRevision(store: Store, uid: string, revision: ClusterRevision): Promise<void> {
   assertReferencesOnly(revision.desired);
-  const key = clusterKey(uid, 'revisions', `${String(revision.revision).padStart(8, '0')}.json`);
+  const key = revisionKey(uid, revision);
   if (await store.createIfAbsent(key, encodeJson(revision))) return;
   const existing = await readJson(store, key, revisionSchema);
   // Compares the specifications as JSON, where an absent field equals an undefined one.
@@ -39,6 +39,21 @@ export async function saveRevision(store: Store, uid: string, revision: ClusterR
     `revision ${revision.revision} of cluster ${uid} exists with another specification. Nothing was changed. ` +
       'Look for a second workflow or installation that manages this cluster.',
   );
+}
+
+/** Saves a revision. If one with its number exists, that stays if it `isFinal`, and is replaced otherwise. */
+export async function putRevision(
+  store: Store,
+  uid: string,
+  revision: ClusterRevision,
+  { isFinal }: { readonly isFinal: boolean },
+): Promise<void> {
+  assertReferencesOnly(revision.desired);
+  await store[isFinal ? 'createIfAbsent' : 'put'](revisionKey(uid, revision), encodeJson(revision));
+}
+
+function revisionKey(uid: string, { revision }: ClusterRevision): string {
+  return clusterKey(uid, 'revisions', `${String(revision).padStart(8, '0')}.json`);
 }
 
 export function listRevisions(store: Store, uid: string): Promise<readonly ClusterRevision[]> {

@@ -102,10 +102,10 @@ export function createClusterSecrets(dependencies: {
     await values.ensure(uid, keyOf(uid, kept ?? 'interned', fingerprint), () => plain);
     return `${uid}/${fingerprint}`;
   };
-  const ensureKeyPair = async (uid: string, key: string, comment: string): Promise<SshKey> =>
-    decode(sshKeySchema, await values.ensure(uid, key, () => JSON.stringify(createSshKey(comment))), key);
+  const ensureKeyPair = async (uid: string, key: string, make: () => SshKey | Promise<SshKey>): Promise<SshKey> =>
+    decode(sshKeySchema, await values.ensure(uid, key, async () => JSON.stringify(await make())), key);
   const ensureSshKey = async ({ uid, name }: ClusterIdentity): Promise<string> =>
-    (await ensureKeyPair(uid, keyOf(uid, 'ssh'), `slipway-${name}`)).publicKey;
+    (await ensureKeyPair(uid, keyOf(uid, 'ssh'), () => createSshKey(`slipway-${name}`))).publicKey;
   const listSecretsKeys = async (uid: string) => values.list(keyOf(uid, 'secrets-keys', ''));
 
   return {
@@ -130,7 +130,11 @@ export function createClusterSecrets(dependencies: {
     loadPki: async (uid) => decode(pkiSchema, await values.load(keyOf(uid, 'pki')), keyOf(uid, 'pki')),
     loadSshKey: async (uid) => decode(sshKeySchema, await values.load(keyOf(uid, 'ssh')), keyOf(uid, 'ssh')),
     async ensureHostKey(uid, machineUid) {
-      const host = await ensureKeyPair(uid, keyOf(uid, 'host-keys', machineUid), machineUid);
+      // Derives the key from the cluster's private key, which no Machine gets. So an older copy of the store can pin newer Machines too.
+      const host = await ensureKeyPair(uid, keyOf(uid, 'host-keys', machineUid), async () => {
+        const { privateKey } = await ensureKeyPair(uid, keyOf(uid, 'ssh'), () => createSshKey('slipway'));
+        return createSshKey(machineUid, createHmac('sha256', privateKey).update(`host key ${machineUid}`).digest());
+      });
       return { ...host, fingerprint: sshFingerprint(host.publicKey) };
     },
     internSecret,

@@ -55,3 +55,8 @@ export class RecordConflictError extends Error {
 export class PlainSecretError extends Error {
   override readonly name = 'PlainSecretError';
 }
+
+/** A cluster workflow and the store disagree about its last save, because an older copy of one of them was put back. */
+export class StaleWorkflowError extends Error {
+  override readonly name = 'StaleWorkflowError';
+}

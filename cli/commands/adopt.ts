@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { currentCaller } from '../../client/actor.ts';
-import { ClusterUnreadableError, ConflictError } from '../../client/errors.ts';
+import { ClusterUnreadableError } from '../../client/errors.ts';
 import { terminateStuck } from '../../client/temporal/cluster-failures.ts';
 import { fetchCluster } from '../../client/temporal/clusters.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
@@ -20,21 +20,21 @@ export function register(command: Command): void {
   registerKubeadm(command.command('kubeadm'));
   command
     .description(
-      "Brings a cluster back under management if Temporal's database was lost or its workflow is stuck.\n" +
-        "Rebuilds its state from the store, the machines' labels and etcd's member list. No machine is touched.\n" +
+      'Continues a cluster from the store if its workflow is gone or stuck, as the worker does by itself. No machine is touched.\n' +
+        'If an older copy of the store was put back and the cluster has moved on since, takes the cluster as it is, and pauses it.\n' +
         'With --key, takes a running cluster of a lost installation back from its newest backup, and pauses it.',
     )
     .argument('<cluster...>', 'cluster/NAME or cluster NAME')
     .option('--key <file>', 'the file that "slipway backup key export" wrote in the lost installation')
-    .option('--leave-unknown', 'with --key: let workers that Slipway cannot manage keep running without it')
+    .option('--leave-unknown', 'let workers that Slipway cannot manage keep running without it')
     .option(...reasonFlag)
     .action(async (args: readonly string[], flags: { readonly key?: string; readonly leaveUnknown?: true }) => {
       const name = parseNameOf('cluster', args);
       if (flags.key !== undefined) {
         return (await import('../adopt/adopt-from-backup.ts')).adoptFromBackup(name, flags.key, flags.leaveUnknown === true);
       }
-      const input = { name, ...currentCaller() };
-      const { machines } = await withTemporal(async (session) => {
+      const input = { name, leavesUnknown: flags.leaveUnknown === true, ...currentCaller() };
+      const { machines, changes } = await withTemporal(async (session) => {
         const adopt = () =>
           runWorkflow(session, {
             type: 'adoptCluster',
@@ -44,17 +44,15 @@ export function register(command: Command): void {
             where: `cluster ${name}`,
             unchanged: 'no machine was touched',
           });
-        try {
-          return await adopt();
-        } catch (error) {
-          // Terminating a stuck cluster workflow is safe only after a ConflictError. That error proves that a worker is running and that
-          // the cluster can be adopted again from the store.
-          if (!(error instanceof ConflictError) || !(await endUnreadable(session, name))) throw error;
-          return adopt();
-        }
+        // Ends a stuck workflow only after the first answer, which proves that a worker runs and that the store has the cluster.
+        const adopted = await adopt();
+        return (await endUnreadable(session, name)) ? adopt() : adopted;
       });
       writeSuccess(`cluster ${name} is under management again; its ${machines} Machines were not touched`);
-      writeStory(renderNext([`slipway describe cluster ${name}`]));
+      if (changes === undefined) return writeStory(renderNext([`slipway describe cluster ${name}`]));
+      for (const change of changes) writeStory(`  ${change}`);
+      writeStory('It is paused, because the store has an older manifest and Slipway could take later changes back.');
+      writeStory(renderNext(['slipway apply -f FILE --detach   (its newest manifest)', `slipway resume cluster ${name}`]));
     });
 }
 

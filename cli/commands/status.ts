@@ -13,7 +13,7 @@ export function register(command: Command): void {
   command
     .description(
       'Shows whether Temporal and the worker run and answer, and whether as a service: addresses, process ids, versions.\n' +
-        'Exits with 1 if one of them does not answer.\n' +
+        'Exits with 1 if one of them does not answer, or if a stored cluster or fleet is not managed.\n' +
         'Or shows the waves and clusters of a fleet. Exits with 1 while it has waves left.',
     )
     .argument('[fleet...]', 'fleet NAME or fleet/NAME')
@@ -41,6 +41,8 @@ function nextStep({ components }: LocalStatus): string {
   const disk = components.find(({ name }) => name === 'disk');
   if (disk !== undefined) return 'free space on that disk; Slipway then continues by itself';
   const failing = components.filter(({ healthy }) => !healthy).map(({ name }) => name);
+  const cluster = failing.find((name) => name.startsWith('cluster/'));
+  if (cluster !== undefined) return `slipway adopt ${cluster}`;
   if (failing.every((name) => name === 'docker')) {
     const chosen = process.env['DOCKER_HOST'];
     return chosen === undefined || chosen === '' ? 'slipway setup' : `start the Docker engine at ${chosen}   (the address in DOCKER_HOST)`;

@@ -13,13 +13,14 @@ import type { InstallationDescription } from '../../workflows/contracts/request-
 import { otherEngineHere } from '../local/other-engine.ts';
 import { parsePort, rememberedPorts } from '../local/ports.ts';
 import { ensureTemporalServer } from '../local/temporal-server.ts';
-import { ensureWorker, type RunningWorker } from '../local/worker.ts';
+import { ensureWorker } from '../local/worker.ts';
 import { renderNext } from '../render/next.ts';
 import { installService, startService } from '../service/control-service.ts';
 import { isInstalled } from '../service/service-manager.ts';
 import { supervise } from '../service/supervise.ts';
 import { colorsFor, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { continueAll } from '../../client/temporal/installation.ts';
 
 type UpFlags = {
   readonly port?: string;
@@ -33,7 +34,7 @@ export function register(command: Command): void {
   command
     .description(
       "Starts Temporal's dev server (with its Web UI) and a worker on this host, and waits until both answer.\n" +
-        'Running processes are kept, except a worker of another version, which is replaced. Clusters of an older version are taken over.\n' +
+        'Running processes are kept, except a worker of another version, which is replaced. Every stored cluster and fleet is continued.\n' +
         'If TEMPORAL_ADDRESS or a profile names a server, only the worker is started.',
     )
     .option('--port <port>', `port of Temporal's server (SLIPWAY_TEMPORAL_PORT, default ${variables.SLIPWAY_TEMPORAL_PORT.default})`)
@@ -89,12 +90,20 @@ async function startProcesses(
     if (server !== undefined) tell("Temporal's server", server);
     return withTemporal(async (session) => {
       await prepareNamespace(session, { retain: server !== undefined });
+      const startSimulator = async () =>
+        tell('simulator', await ensureSimulator(home, parseSpeed(flags.simulatorSpeed ?? defaultSimulatorSpeed)));
+      // A starting worker compares the clusters with the store, so the simulated ones must be there by then.
+      const hasClusters = hasSavedClusters(home);
+      if (hasClusters) await startSimulator();
       const worker = await ensureWorker(home, session);
       tell('worker', worker);
-      tellTakenOver(worker);
-      if (asksForSimulator(flags) || hasSavedClusters(home)) {
-        tell('simulator', await ensureSimulator(home, parseSpeed(flags.simulatorSpeed ?? defaultSimulatorSpeed)));
+      if (worker.replaced !== undefined) {
+        writeStory(
+          `  it replaces a worker ${worker.replaced === slipwayVersion() ? 'that ran older code' : `of version ${worker.replaced}`}`,
+        );
       }
+      tellContinued(await continueAll(session));
+      if (asksForSimulator(flags) && !hasClusters) await startSimulator();
       const { installation } = worker;
       if (usesDocker) tellDocker(installation);
       if (installation.hosts !== undefined) {
@@ -153,14 +162,18 @@ function tellDocker(installation: InstallationDescription): void {
   }
 }
 
-function tellTakenOver({ replaced, takenOver: { clusters, failed } }: RunningWorker): void {
-  if (replaced !== undefined) {
-    writeStory(`  it replaces a worker ${replaced === slipwayVersion() ? 'that ran older code' : `of version ${replaced}`}`);
+function tellContinued({ continued, unmanaged }: Awaited<ReturnType<typeof continueAll>>): void {
+  const going = continued.filter(({ subject }) => !unmanaged.some((other) => other.subject === subject));
+  const headOf = ({ wasOlder, reason }: (typeof going)[number]) =>
+    wasOlder ? 'taken over from an older version' : `continued from the store, because ${reason}`;
+  for (const [head, group] of Map.groupBy(going, headOf)) {
+    const subjects = group.map(({ subject }) => subject.replace('/', ' '));
+    writeSuccess(`${head}: ${subjects.toSorted().join(', ')}`);
   }
-  if (clusters.length > 0) {
-    writeSuccess(`taken over from an older version: ${clusters.map((name) => `cluster ${name}`).join(', ')}`);
+  for (const { subject, reason, hasMovedOn } of unmanaged) {
+    const advice = hasMovedOn ? `Slipway changes nothing there until: slipway adopt ${subject}` : 'The worker keeps trying.';
+    writeWarning(`${subject.replace('/', ' ')} ${reason}\n  ${advice}`);
   }
-  for (const { workflow, reason } of failed) writeWarning(`${workflow} was not taken over: ${reason}`);
 }
 
 function tell(what: string, { record, started }: { readonly record: ProcessRecord; readonly started: boolean }): void {

@@ -45,7 +45,7 @@ export async function describeCluster(asked: {
       ])),
     ] as const;
   });
-  const progress = { ...seen, infrastructure: observation.machines, backups };
+  const progress = { ...seen, infrastructure: observation.machines, apiAnswers: observation.apiServer.known, backups };
   const all = clusterConditions(progress.state, observation);
   const conditions = { ...all, conditions: [...all.conditions, ...windowConditions(progress.state, progress.at), ...carriers] };
   const addons = addonConditions(progress.state, observation);

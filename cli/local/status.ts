@@ -3,7 +3,7 @@ import { messageOf, NoWorkerError } from '../../client/errors.ts';
 import { findFullDisk } from '../../client/local/full-disk.ts';
 import { shownStore, type LocalHome } from '../../client/local/home.ts';
 import { isRunning, readRecord, runningRecord, type LocalProcessName, type ProcessRecord } from '../../client/local/process-record.ts';
-import { describeInstallation, fetchTemporalVersion } from '../../client/temporal/installation.ts';
+import { describeInstallation, listUnmanaged, fetchTemporalVersion } from '../../client/temporal/installation.ts';
 import { openSession, type TemporalSession, closeSession } from '../../client/temporal/session.ts';
 import { hasStuckDatabase } from '../../client/temporal/stuck-database.ts';
 import { resolveTarget } from '../../client/temporal/target.ts';
@@ -95,11 +95,15 @@ async function webUiStatus(address: string): Promise<ComponentStatus> {
 async function workerStatus(home: LocalHome, session: TemporalSession): Promise<readonly ComponentStatus[]> {
   const facts = processFacts(home, 'worker');
   try {
-    const installation = await describeInstallation(session, WORKER_TIMEOUT_MS, readRecord(home, 'worker')?.host);
+    const [installation, unmanaged] = await Promise.all([
+      describeInstallation(session, WORKER_TIMEOUT_MS, readRecord(home, 'worker')?.host),
+      listUnmanaged(session, WORKER_TIMEOUT_MS),
+    ]);
     return [
       { ...facts, name: 'worker', healthy: true, state: 'answers', version: installation.workerVersion },
       dockerStatus(installation, facts.pid === undefined ? undefined : otherEngineHere(installation)),
       ...(await Promise.all((installation.hosts ?? []).map((host) => hostStatus(session, host)))).flat(),
+      ...unmanaged.map(({ subject: name, reason: state }) => ({ name, healthy: false, state })),
     ];
   } catch (error) {
     return [{ ...facts, name: 'worker', healthy: false, state: messageOf(error) }];

@@ -8,14 +8,14 @@ import { ownProgram, productRoot } from '../../client/local/own-program.ts';
 import { isRunning, runningRecord, writeRecord, type ProcessRecord } from '../../client/local/process-record.ts';
 import { lastLogLines } from '../../client/local/read-files.ts';
 import { START_LIMIT_MS, startProcess } from '../../client/local/start-process.ts';
-import { describeInstallation, untilTakenOver } from '../../client/temporal/installation.ts';
+import { describeInstallation } from '../../client/temporal/installation.ts';
 import { exemptServer } from '../../client/temporal/proxies.ts';
 import { hasWorker } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { slipwayVersion } from '../../client/version.ts';
 import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
 import { workflowGeneration } from '../../workflows/contracts/contracts.ts';
-import type { InstallationDescription, TakeOverResult } from '../../workflows/contracts/request-contracts.ts';
+import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { hasCodeChangedSince } from './changed-code.ts';
 import { stopRecorded, WORKER_GRACE_MS } from './stop-process.ts';
 
@@ -33,11 +33,7 @@ export type RunningWorker = {
   readonly installation: InstallationDescription;
   /** Version of the running worker that `slipway up` replaced; undefined if there was none. */
   readonly replaced?: string;
-  /** Clusters that this worker took over from the workflows of an older version of Slipway. */
-  readonly takenOver: TakeOverResult;
 };
-
-const nothing: TakeOverResult = { clusters: [], failed: [] };
 
 /**
  * Starts the local worker, unless it is already running, and waits until it answers.
@@ -72,7 +68,7 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
     await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS });
     return { ...(await startWorker(home, session)), replaced: running.version };
   }
-  return { record: running, started: false, installation: await answerWhenPolling(session, running), takenOver: nothing };
+  return { record: running, started: false, installation: await answerWhenPolling(session, running) };
 }
 
 /**
@@ -120,8 +116,7 @@ async function startWorker(home: LocalHome, session: TemporalSession): Promise<R
     throw endedWorker(log, how);
   });
   const installation = await Promise.race([ended, answerWhenPolling(session, record)]);
-  const takenOver = await untilTakenOver(session);
-  return { record, started: true, installation, takenOver };
+  return { record, started: true, installation };
 }
 
 function endedWorker(log: string, how?: string): SetupError {

@@ -69,7 +69,7 @@ function noSuchCluster(session: TemporalSession, name: string): ErrorFacts {
   return {
     what: `there is no cluster "${name}"`,
     where: `Temporal at ${session.target.address}, namespace ${session.target.namespace}`,
-    next: ['slipway get clusters', `if it exists and Temporal's database was lost: slipway adopt cluster/${name}`],
+    next: ['slipway get clusters', 'slipway status   (names stored clusters that have no workflow)'],
   };
 }
 

@@ -72,7 +72,8 @@ export async function deliverToCluster(
   try {
     const accepted = await deliverUpdate({
       send: (updateId) => withDeadline(session, () => send(updateId), UPDATE_TIMEOUT_MS),
-      isOpen: async () => (await withDeadline(session, () => handle.describe())).status.name === 'RUNNING',
+      // A worker continues a terminated workflow within seconds.
+      isOpen: async () => ['RUNNING', 'TERMINATED'].includes((await withDeadline(session, () => handle.describe())).status.name),
       hasWorker: async () => (await anyWorker(session)) && !(await isStuck(session, cluster)),
     });
     await untilListed(session, cluster);

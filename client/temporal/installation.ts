@@ -1,11 +1,10 @@
 import { defined } from '../../api/defined.ts';
-import { takeOverWorkflowId } from '../../workflows/contracts/contracts.ts';
-import type { InstallationDescription, TakeOverResult } from '../../workflows/contracts/request-contracts.ts';
-import { runWorkflow } from './run-workflow.ts';
+import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
+import { runWorkflow, type ResultOf } from './run-workflow.ts';
 import { type TemporalSession, withDeadline } from './session.ts';
 
-/** How long the CLI waits for a new worker to take over clusters from an older version. The worker continues after that. */
-const TAKE_OVER_TIMEOUT_MS = 600_000;
+/** How long the CLI waits for a worker to continue all clusters. The worker goes on after that. */
+const CONTINUE_TIMEOUT_MS = 600_000;
 
 /**
  * Asks a Temporal worker to describe the Slipway installation. If `host` is given, a worker on that host must answer.
@@ -26,10 +25,14 @@ export async function fetchSealingKey(session: TemporalSession): Promise<string>
   return (await describeInstallation(session, 60_000)).sealingKey;
 }
 
-/** Waits until a new worker has taken over the clusters of an older version. */
-export async function untilTakenOver(session: TemporalSession): Promise<TakeOverResult> {
-  const handle = session.client.getHandle<() => Promise<TakeOverResult>>(takeOverWorkflowId);
-  return withDeadline(session, () => handle.result(), TAKE_OVER_TIMEOUT_MS);
+/** Has a worker continue every stored cluster and fleet that needs it, and returns what it has continued since it was last asked. */
+export function continueAll(session: TemporalSession): Promise<ResultOf<'continueAll'>> {
+  return runWorkflow(session, { type: 'continueAll', idPrefix: 'installation/continue', timeoutMs: CONTINUE_TIMEOUT_MS });
+}
+
+/** Returns the stored clusters and fleets that have no workflow, and the clusters that have moved on from their stored state. */
+export function listUnmanaged(session: TemporalSession, timeoutMs: number): Promise<ResultOf<'listUnmanaged'>> {
+  return runWorkflow(session, { type: 'listUnmanaged', idPrefix: 'installation/unmanaged', timeoutMs });
 }
 
 export async function fetchTemporalVersion(session: TemporalSession): Promise<string> {

@@ -26,6 +26,8 @@ type Question = {
   /** Number of the key with which the API servers encrypt Secrets. Undefined: they have none of Slipway's. */
   readonly secretsKey?: number;
   readonly leavesUnknown: boolean;
+  /** What messages call `backup`. Defaults to "the backup". */
+  readonly source?: string;
 };
 
 /** `reasons` are the obstacles of a refusal, or else the changes since the backup. `keptAside` are the Machines in breakfix. */
@@ -36,7 +38,7 @@ export type RunningAdoption = Pick<LostCluster, 'desired' | 'machines'> & {
 };
 
 /** Brings a backup's Machines and specification up to date with the running cluster, so that the planner finds nothing to take back. */
-export function decideRunningAdoption({ backup, nodes, secretsKey, leavesUnknown }: Question): RunningAdoption {
+export function decideRunningAdoption({ backup, nodes, secretsKey, leavesUnknown, source = 'the backup' }: Question): RunningAdoption {
   const [changes, obstacles]: [string[], string[]] = [[], []];
   const [machines, keptAside]: [Machine[], Machine[]] = [[], []];
   const keyed = withSecretsKey(backup.desired, secretsKey);
@@ -44,7 +46,7 @@ export function decideRunningAdoption({ backup, nodes, secretsKey, leavesUnknown
   for (const node of nodes) {
     const known = backup.machines.find(({ name }) => name === node.name);
     const machine = machineOf(node, known, { desired: keyed, createdAt: backup.createdAt });
-    const subject = `Machine ${node.name}${known === undefined ? ', which is not in the backup,' : ''}`;
+    const subject = `Machine ${node.name}${known === undefined ? `, which is not in ${source},` : ''}`;
     if (typeof machine !== 'string') {
       (hasBreakfixTaint(node.taints) ? keptAside : machines).push(machine);
       if (known === undefined) changes.push(`${subject} is adopted too`);
@@ -54,7 +56,7 @@ export function decideRunningAdoption({ backup, nodes, secretsKey, leavesUnknown
   }
   if (obstacles.length === 0 && controlPlanesOf(machines).length === 0) obstacles.push('the cluster has no Node of a control plane');
   const gone = backup.machines.filter(({ name }) => !nodes.some((node) => node.name === name));
-  changes.push(...gone.map(({ name }) => `Machine ${name} of the backup has no Node, and is left out`));
+  changes.push(...gone.map(({ name }) => `Machine ${name} of ${source} has no Node, and is left out`));
   const desired = mapOwners(keyed, (wanted, { role, name }) => {
     const isOwn = (machine: Machine): boolean => machine.role === role && machine.owner === name;
     const own = machines.filter(isOwn);
@@ -67,6 +69,10 @@ export function decideRunningAdoption({ backup, nodes, secretsKey, leavesUnknown
   });
   const found = { desired, machines, keptAside };
   return obstacles.length > 0 ? { ...found, action: 'refuse', reasons: obstacles } : { ...found, action: 'adopt', reasons: changes };
+}
+
+export function ownerNameOf({ annotations }: NamedNode): string | undefined {
+  return annotations['cluster.x-k8s.io/owner-name'];
 }
 
 export function roleOf({ labels, annotations }: NamedNode): Machine['role'] {
@@ -85,7 +91,7 @@ function machineOf(
     return known?.ssh === undefined ? 'Slipway has no login for it' : `the inventory lacks its host ${known.ssh.host}`;
   }
   const role = known?.role ?? roleOf(node);
-  const owner = known?.owner ?? (role === 'worker' ? (node.annotations['cluster.x-k8s.io/owner-name'] ?? '') : desired.controlPlane.name);
+  const owner = known?.owner ?? (role === 'worker' ? (ownerNameOf(node) ?? '') : desired.controlPlane.name);
   const infrastructure = findOwner(desired, { role, owner })?.infrastructure;
   if (infrastructure === undefined) return 'the backup lacks its MachineDeployment';
   const base: Machine = known ?? {

@@ -22,6 +22,7 @@ import { resume } from './resume.ts';
 import { scale } from './scale.ts';
 import { schedule } from './schedule.ts';
 import { undo } from './undo.ts';
+import { adopt, refuseMovedOn } from './adopt.ts';
 
 /** All commands that change a cluster. The keys are the names of the cluster workflow's updates. */
 const table = {
@@ -47,6 +48,7 @@ const table = {
   schedule: ofExisting(schedule),
   delete: ofExisting(deleteCluster),
   release: ofExisting(releaseCluster),
+  adopt: ofExisting(adopt),
 };
 
 export type CommandName = keyof typeof table;
@@ -69,6 +71,13 @@ export function decide<Name extends CommandName>(
   if (state !== undefined && findClusterRelease(state) !== undefined && name !== 'release' && name !== 'resume') {
     const cluster = state.identity.name;
     return refuse('Conflict', `cluster ${cluster} is being released. To finish that: slipway release cluster ${cluster}`);
+  }
+  if (state?.movedOn !== undefined && name !== 'adopt') {
+    // A cluster whose keys the store lacks cannot be adopted, so these two must work without that.
+    const { movedOn: _movedOn, ...trusted } = state;
+    return name === 'delete' || name === 'release'
+      ? commands[name](trusted, request, now)
+      : refuseMovedOn(state.identity.name, state.movedOn);
   }
   const decision = commands[name](state, request, now);
   return decision.action === 'accept' ? allowOutsideWindow(allowDataLoss(decision, request, now), request, now) : decision;

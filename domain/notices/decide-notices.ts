@@ -35,6 +35,7 @@ export function decideNotices(previous: readonly ToldNotice[], now: readonly Not
 /** Returns a cluster's current notices: for waits that need a person, and for problems such as expiring certificates. */
 export function currentNotices(state: ClusterState, now: number): readonly Notice[] {
   const waits = findWaits({ state }, now).flatMap((wait) => noticeOfWait(wait, now));
+  if (state.movedOn !== undefined) return waits;
   return [
     ...oneOfEach(waits),
     ...lostNotices(state, now),

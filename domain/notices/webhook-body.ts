@@ -90,6 +90,8 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
       return `the drain of Machine ${subject} waits for Pods or volumes`;
     case 'FleetStopped':
       return `it has stopped ${subject}`;
+    case 'MovedOn':
+      return 'Slipway has an older copy of its state, and changes nothing until a person adopts it';
     case 'NotManaged':
       return "the cluster's workflow keeps failing";
   }

@@ -1,15 +1,19 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { startOperation } from '../state/accept-command.ts';
+import { behindTemplate } from '../rollout/rollout-turn.ts';
+import { startAutomatic, startOperation } from '../state/accept-command.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
+import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import { mayHaveJoined, type Machine, type MachinePhase } from '../state/machine.ts';
+import { automatic } from '../state/operation.ts';
+import { findDesired, ownersIn, type Owner } from '../state/owner.ts';
+import { withOperation } from '../state/update-state.ts';
 import type { Standing } from '../state/standing.ts';
 import { withoutReturn } from '../steps/take-back.ts';
 import { upgradeStanding } from './upgrade-state.ts';
 
-/** A cluster that Temporal no longer knows, as found in the store and in its infrastructure. */
+/** A cluster whose record has only a part of its state, as found in the store and in its infrastructure. */
 export type AdoptableCluster = {
   readonly identity: ClusterIdentity;
   readonly host: string;
@@ -56,7 +60,29 @@ export function adoptedState(
     steps: [],
     version: found.version,
   };
+  if (outdatedOwners(state).length > 0) return withRolloutHeld({ ...state, phase: 'Provisioned' }, now);
   return startOperation(state, { verb: 'adopt', actor, onFailure: 'block', now, ...defined({ reason }) });
+}
+
+/**
+ * Adds a cancelled operation for the owners that have outdated Machines. Slipway does not know whether a person had stopped their rollout,
+ * so only a person's apply continues it. Remediations go on.
+ */
+export function withRolloutHeld(state: ClusterState, now: number): ClusterState {
+  const scope = outdatedOwners(state);
+  if (scope.length === 0) return state;
+  const reason = 'Machines differ from the stored manifest, and the store does not say why';
+  const started = startAutomatic(state, { verb: 'apply', scope, reason, now });
+  const operation = currentOperation(started);
+  const cancelled = { actor: automatic, at: now, reason };
+  return operation === undefined ? started : withOperation(started, { ...operation, phase: 'Cancelled', cancelled, endedAt: now });
+}
+
+function outdatedOwners(state: ClusterState): readonly Owner[] {
+  return ownersIn(state.desired).filter((owner) => {
+    const wanted = findDesired(state.desired, owner);
+    return wanted !== undefined && behindTemplate(state, wanted).size > 0;
+  });
 }
 
 /**

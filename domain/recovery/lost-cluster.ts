@@ -8,6 +8,7 @@ import type { ClusterIdentity } from '../state/identity.ts';
 import type { UserSettings } from '../state/standing.ts';
 import { hasJoined, type Machine, type MachineRole } from '../state/machine.ts';
 import { withoutReturn } from '../steps/take-back.ts';
+import { automatic } from '../state/operation.ts';
 
 /** A Machine as its provider lists it, without the help of the store. */
 export type FoundMachine = SshReach &
@@ -88,6 +89,14 @@ export function stateOfLostCluster(lost: LostCluster, changeRequest: { readonly 
     steps: [],
     version,
   };
+}
+
+/** Returns the Machines, and after them those of `unfinished`, which are to be removed. kubeadm may have begun on these. */
+export function withUnfinished(lost: LostCluster, unfinished: readonly FoundMachine[], now: number): readonly Machine[] {
+  const removed = unfinished
+    .filter(({ name }) => !lost.machines.some((machine) => machine.name === name))
+    .map((found) => leaving({ ...machineOf(found, lost), phase: 'Bootstrapping' }, { actor: automatic, now }, 'it has no Node'));
+  return [...lost.machines, ...removed];
 }
 
 function leaving(machine: Machine, { actor, now }: { readonly actor: string; readonly now: number }, reason: string): Machine {

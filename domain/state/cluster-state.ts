@@ -18,6 +18,7 @@ import type { SkippedPhase, Step } from './step.ts';
 import type { Failure } from './failure.ts';
 import type { CommandedSchedule, PatchSchedule } from './schedules.ts';
 import type { DatedWait, WindowWait } from './wait.ts';
+import { hasRank, hasStage } from './operation-kinds.ts';
 
 /** Cluster API's Cluster phases. Failed: the creation of the cluster was given up. */
 export type ClusterPhase = 'Pending' | 'Provisioning' | 'Provisioned' | 'Deleting' | 'Failed';
@@ -97,6 +98,11 @@ export type ClusterState = {
     /** When the cluster was paused (epoch milliseconds, workflow time). */ readonly at: number;
     readonly reason?: string;
   };
+  /**
+   * Set if this state is an older copy, and the cluster has changed since. Slipway then changes nothing in the cluster until a person
+   * adopts it as it is (ADR 52). `since` is epoch milliseconds.
+   */
+  readonly movedOn?: { readonly reasons: readonly string[]; readonly since: number };
   /** Phases of steps that a person chose to skip in the current operation. */
   readonly skipped?: readonly SkippedPhase[];
   readonly phase: ClusterPhase;
@@ -145,3 +151,11 @@ export type FieldOverride = {
    */
   readonly instead?: number;
 };
+
+/** Returns how the cluster has left Slipway's care. Undefined: it is still managed. */
+export function endOf(state: Pick<ClusterState, 'operations'>): 'deleted' | 'released' | 'undone' | undefined {
+  const operation = currentOperation(state);
+  if (operation?.phase === 'Undone') return 'undone';
+  if (!hasRank(operation, 'deletion') || operation?.phase !== 'Succeeded') return undefined;
+  return hasStage(operation, 'release') ? 'released' : 'deleted';
+}

@@ -15,6 +15,7 @@ import type { Operation } from './operation.ts';
  * HeldUp       a change waits for a person's approval, for data or for a hook, or a check has held a control plane for ten minutes
  * Draining     a removal without a time limit has waited for Pods or volumes for ten minutes
  * FleetStopped the cluster has stopped the waves of a fleet
+ * MovedOn      the cluster has changed since the copy of its state that Slipway has
  * NotManaged   the cluster workflow has failed to do its own work for five minutes
  */
 export type NoticeKind =
@@ -32,6 +33,7 @@ export type NoticeKind =
   | 'HeldUp'
   | 'Draining'
   | 'FleetStopped'
+  | 'MovedOn'
   | 'NotManaged';
 
 /** A message that Slipway sends to people by itself. Contains no secrets. */

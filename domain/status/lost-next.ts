@@ -23,6 +23,8 @@ export type Seen = {
   readonly operation?: string;
   /** Current state of the Machines' infrastructure. Undefined: only the reports of the health watch are known. */
   readonly infrastructure?: ClusterObservation['machines'];
+  /** True if the API server has just answered a read that needs etcd's majority. */
+  readonly apiAnswers?: boolean;
   /** The condition BackupsHealthy. Undefined: the backup destination was not read. */
   readonly backups?: Condition;
 };
@@ -34,7 +36,7 @@ export function nextForLost(seen: Seen, now: number): readonly NextCommand[] {
   const owner = { role: 'control-plane', name: desired.controlPlane.name } as const;
   const operation = currentOperation(state, seen.operation);
   const open = operation !== undefined && isOpen(operation) ? operation : undefined;
-  if (phase === 'Deleting' || hasRank(open, 'recovery')) return [];
+  if (phase === 'Deleting' || hasRank(open, 'recovery') || state.movedOn !== undefined) return [];
   if (isMajorityLost(seen)) {
     return [{ subject: owner.name, command: nextForExpired(state) ?? nextWhileItMayReturn(seen, now) ?? nextWithoutMajority(seen) }];
   }
@@ -65,6 +67,7 @@ export function nextWithoutApiServer(state: ClusterState): readonly string[] {
 /** True if etcd has lost its majority, according to the running Machines or to etcd itself. */
 export function isMajorityLost(seen: Seen): boolean {
   const { health, notices = [], machines } = seen.state;
+  if (seen.apiAnswers === true) return false;
   // A QuorumLost notice counts too, because the planner may have seen etcd lose its majority before the health watch did.
   if (health?.quorumLost !== undefined || notices.some(({ kind }) => kind === 'QuorumLost')) return true;
   const [all, lost] = [joinedControlPlanes(machines).length, lostControlPlanes(seen).length];

@@ -13,6 +13,7 @@ export const patienceMs = 5 * 60_000;
  * HeldUp      a preflight check, a gate, data, a hook, a ClusterCheck or a person holds a change of one owner
  * RepairHeld  a Machine is unhealthy, and its remediation does not begin yet
  * Breakfix    a Machine was taken out of service for a person to examine
+ * MovedOn     the cluster has changed since the copy of its state that Slipway has
  * NotManaged  the cluster workflow cannot do its own work
  * HostAway    no worker of the cluster's provider host runs
  * Draining    a removal waits for Pods or volumes
@@ -26,6 +27,7 @@ export type WaitKind =
   | 'HeldUp'
   | 'RepairHeld'
   | 'Breakfix'
+  | 'MovedOn'
   | 'NotManaged'
   | 'HostAway'
   | 'Draining';

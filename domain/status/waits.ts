@@ -38,6 +38,8 @@ const progressMs = 10 * 60_000;
  */
 export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
   const { state } = seen;
+  // The other waits would be judged by a state that is known to be outdated.
+  if (state.movedOn !== undefined) return [movedOnWait(state.identity.name, state.movedOn)];
   // Without a majority, little else helps until the control planes are remediated.
   const [held, isFirst] = [heldRemediations(state, now), isMajorityLost(seen)];
   return [
@@ -56,6 +58,19 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
     ...breakfixWaits(state),
     ...cancelledWaits(state),
   ];
+}
+
+function movedOnWait(name: string, { reasons, since }: NonNullable<ClusterState['movedOn']>): ExplainedWait {
+  return {
+    kind: 'MovedOn',
+    subject: name,
+    what: 'everything that changes the cluster',
+    reasons: ["Slipway has an older copy of the cluster's state", ...reasons],
+    person: true,
+    since,
+    next: [`slipway adopt cluster/${name}   (takes the cluster as it is, and pauses it; no machine is touched)`],
+    tellAt: since,
+  };
 }
 
 function quorumWaits(seen: Seen, now: number): readonly ExplainedWait[] {

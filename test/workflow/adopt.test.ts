@@ -1,87 +1,113 @@
-import { describe, expect, test } from 'vitest';
-import type { AdoptableCluster } from '../../domain/recovery/adopt.ts';
-import { countCalls, desiredCluster, operationOf } from './cluster-fixture.ts';
-import type { FakeWorld } from './fake-activities.ts';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { recordOf } from '../../activities/store/cluster-record.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { findWaits } from '../../domain/status/waits.ts';
+import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
+import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import { operationOf } from './cluster-fixture.ts';
+import { simulatedDesired, twoPools, withChangedPools, type SimulatedWorld } from './simulated-world.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { ask, handleOf, startWithCluster, apply, untilEnded } = useClusters();
+const { env, ask, handleOf, send, until, untilEnded, startSimulation } = useClusters();
 
 const adopt = (name: string) => ask('adoptCluster', { name, actor: 'tester' });
+const namesOf = ({ machines }: { readonly machines: readonly { readonly name: string }[] }) => machines.map(({ name }) => name).toSorted();
+const waitsOf = (state: ClusterState) => findWaits({ state }, Date.now()).map(({ kind }) => kind);
+const remove = (name: string) => send(name, 'delete', {}).then(() => handleOf(name).result());
 
-/** Removes a cluster's workflow, so that only the store's record is left. */
-async function loseCluster(world: FakeWorld, name: string): Promise<AdoptableCluster> {
-  await expect.poll(() => world.recorded.state?.phase).toBe('Provisioned');
-  await handleOf(name).terminate('the database is lost');
-  const { state } = world.recorded;
-  if (state === undefined) throw new Error('nothing was recorded');
-  const { identity, host, desired, revision, version, createdAt, machines } = state;
-  const names = machines.map((machine) => machine.name);
-  const seen = { infrastructurePresent: true, provisioned: names, nodes: names };
-  return {
-    identity,
-    host,
-    desired,
-    revision,
-    version,
-    createdAt,
-    machines,
-    ...seen,
-    ...(state.allocation === undefined ? {} : { allocation: state.allocation }),
-  };
+/** Replaces a cluster's workflow by one with an earlier state, as an older copy of Temporal's database has it. */
+async function putWorkflowBack(state: ClusterState): Promise<void> {
+  const { name } = state.identity;
+  await env().client.workflow.start(workflowTypes.cluster, {
+    workflowId: clusterWorkflowId(name),
+    taskQueue: controlTaskQueue,
+    args: [{ name, state, stored: state.version }],
+    workflowIdConflictPolicy: 'TERMINATE_EXISTING',
+  });
 }
 
-const touchesMachines = [
-  'ensureMachine',
-  'writeBootstrapData',
-  'runKubeadm',
-  'resetMachine',
-  'removeStaleEtcdMember',
-  'deleteInfrastructure',
-];
-const touched = (world: FakeWorld) => world.calls.filter((call) => touchesMachines.includes(call.activity));
+/** Creates a cluster, and cancels a change of its workers before it has begun. */
+async function withCancelledRollout(world: SimulatedWorld, name: string): Promise<ClusterState> {
+  const desired = simulatedDesired(name, 1, 1);
+  await world.create(desired);
+  await send(name, 'pause', { paused: true });
+  const { operationId } = await world.apply(withChangedPools(desired));
+  await send(name, 'cancel', { operationId });
+  await send(name, 'pause', { paused: false });
+  return untilEnded(name);
+}
 
-describe('adopting a cluster again after its workflow was lost', () => {
-  test('adopting a cluster whose workflow was lost brings it back under management and touches no Machine', async () => {
-    await using world = await startWithCluster('lost', 1, 1);
-    world.adoptable = await loseCluster(world, 'lost');
-    expect(await adopt('lost')).toEqual({ identity: world.adoptable.identity, machines: 2 });
-    const state = await untilEnded('lost');
-    expect(operationOf(state)).toMatchObject({ verb: 'adopt', phase: 'Succeeded' });
-    expect(state.phase).toBe('Provisioned');
-    expect(touched(world)).toEqual([]);
-    expect((await apply(desiredCluster('lost', 1, 1))).result).toBe('unchanged');
-  });
-
-  test('adopting a cluster touches no Machine while the API server does not answer', async () => {
-    await using world = await startWithCluster('dark', 1, 1);
-    world.adoptable = { ...(await loseCluster(world, 'dark')), nodes: [] };
-    await adopt('dark');
-    expect(operationOf(await untilEnded('dark')).phase).toBe('Succeeded');
-    expect(touched(world)).toEqual([]);
-  });
-
-  test('adopting a cluster finishes a create that the loss of the workflow has interrupted', async () => {
-    await using world = await startWithCluster('half', 1, 1);
-    const found = await loseCluster(world, 'half');
-    const machines = found.machines.map(
-      (machine) => ({ ...machine, phase: machine.role === 'worker' ? 'Provisioned' : 'Bootstrapping' }) as const,
-    );
-    world.adoptable = { ...found, machines, nodes: [] };
-    await adopt('half');
-    expect(operationOf(await untilEnded('half')).phase).toBe('Succeeded');
-    expect(countCalls(world, 'runKubeadm')).toBe(2);
-    expect(countCalls(world, 'ensureMachine')).toBe(0);
-  });
-
-  test('adopting a cluster is refused for a cluster that is still managed, or unknown to the store', async () => {
-    await using world = await startWithCluster('kept', 1, 1);
-    const found = await loseCluster(world, 'kept');
-    await expect(adopt('kept')).rejects.toMatchObject({ cause: { cause: { type: 'ClusterNotFoundError' } } });
-    world.adoptable = found;
-    await adopt('kept');
-    await untilEnded('kept');
-    await expect(adopt('kept')).rejects.toMatchObject({
-      cause: { type: 'Conflict', message: expect.stringContaining('already manages cluster kept') },
-    });
-  });
+test('a terminated workflow continues with its operations, and adopting a managed cluster changes nothing', async () => {
+  await using world = await startSimulation();
+  const before = await withCancelledRollout(world, 'lost');
+  await handleOf('lost').terminate('by mistake');
+  expect(await world.keeper.listUnmanaged()).toMatchObject([{ subject: 'cluster/lost' }]);
+  expect(await world.keeper.continueAll()).toMatchObject({ continued: [{ subject: 'cluster/lost' }], unmanaged: [] });
+  const { runId } = await handleOf('lost').describe();
+  expect(await adopt('lost')).toEqual({ identity: before.identity, machines: 2 });
+  expect((await handleOf('lost').describe()).runId).toBe(runId);
+  const after = await untilEnded('lost');
+  expect([after.operations, after.previous, namesOf(after)]).toEqual([before.operations, before.previous, namesOf(before)]);
+  await expect(adopt('unknown')).rejects.toMatchObject({ cause: { cause: { type: 'ClusterNotFoundError' } } });
+  await remove('lost');
 });
+
+test('a record of 0.3.0 is adopted without continuing a rollout that may have been cancelled', async () => {
+  await using world = await startSimulation();
+  const before = await withCancelledRollout(world, 'old');
+  await handleOf('old').terminate('its database is lost');
+  const { work: _work, ...partial } = recordOf({ ...before, version: before.version + 100 });
+  await world.records.save(partial);
+  await adopt('old');
+  const after = await untilEnded('old');
+  expect([namesOf(after), waitsOf(after), after.phase]).toEqual([namesOf(before), ['Cancelled'], 'Provisioned']);
+  const changed = await world.create(withChangedPools(simulatedDesired('old', 1, 1)));
+  expect([operationOf(changed).phase, waitsOf(changed)]).toEqual(['Succeeded', []]);
+  expect(namesOf(changed)).not.toEqual(namesOf(before));
+  await remove('old');
+});
+
+test('a workflow with an older state answers no command from it, and is replaced by the one of the store', async () => {
+  await using world = await startSimulation();
+  const state = await world.create(simulatedDesired('behind', 1, 0));
+  await send('behind', 'pause', { paused: true, reason: 'newer' });
+  await putWorkflowBack(state);
+  expect(await send('behind', 'pause', { paused: true, reason: 'older' })).toMatchObject({ result: 'unchanged' });
+  expect((await untilEnded('behind')).paused?.reason).toBe('newer');
+  await remove('behind');
+});
+
+test.for(['store', 'whole home'])(
+  'a cluster that is ahead of an older %s waits for an adoption, and keeps its Machines',
+  async (copied) => {
+    await using world = await startSimulation();
+    await world.keeper.start();
+    const name = copied.replace(' ', '-');
+    const desired = simulatedDesired(name, 1, 1);
+    const older = await world.create(desired);
+    const newest = { ...desired, machineDeployments: withChangedPools(twoPools(name)).machineDeployments };
+    const changed = await world.create(newest);
+    const { uid } = changed.identity;
+    const leases = () => world.call('listObjects', { cluster: uid, apiVersion: 'coordination.k8s.io/v1', kind: 'Lease' });
+    const marked = async () => Number(/version\\":(\d+)/.exec(JSON.stringify(await leases()))?.[1]);
+    await expect.poll(marked, { timeout: 60_000 }).toBeGreaterThanOrEqual(changed.version);
+
+    await rm(join(world.folder, 'store/data/clusters', uid, 'records'), { recursive: true });
+    await world.records.saveState(older);
+    if (copied === 'whole home') await putWorkflowBack(older);
+    expect((await world.keeper.continueAll()).unmanaged).toMatchObject([{ subject: `cluster/${name}`, hasMovedOn: true }]);
+    expect(waitsOf(await until(name, () => true))).toEqual(['MovedOn']);
+    await expect(send(name, 'pause', { paused: true })).rejects.toMatchObject({
+      cause: { message: expect.stringContaining('slipway adopt') },
+    });
+
+    expect(await adopt(name)).toMatchObject({ machines: 3 });
+    const { operationId } = await world.apply(newest);
+    await send(name, 'pause', { paused: false });
+    const state = await untilEnded(name, operationId);
+    expect([namesOf(state), namesOf(await world.read(uid)), waitsOf(state)]).toEqual([namesOf(changed), namesOf(changed), []]);
+    await remove(name);
+  },
+);

@@ -1,6 +1,5 @@
 import { ApplicationFailure, Context } from '@temporalio/activity';
 import { z } from 'zod';
-import type { createAdoptActivities } from '../../activities/adopt/adopt-activities.ts';
 import type { createAdoptKubeadmActivities } from '../../activities/adopt/adopt-kubeadm-activities.ts';
 import type { createHistoryActivities } from '../../activities/store/history-activities.ts';
 import type { createInventoryActivities } from '../../activities/hosts/inventory-activities.ts';
@@ -13,7 +12,6 @@ import type { createRequestActivities } from '../../activities/requests/request-
 import type { createSupportActivities } from '../../activities/support/support-activities.ts';
 import type { StepLookup } from '../../activities/temporal/lookups.ts';
 import type { Host } from '../../domain/hosts/host.ts';
-import type { AdoptableCluster } from '../../domain/recovery/adopt.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { JournalEntry } from '../../domain/journal/journal.ts';
 import type { Machine } from '../../domain/state/machine.ts';
@@ -32,7 +30,6 @@ type ControlActivities = ReturnType<typeof createRecordActivities> &
   ReturnType<typeof createPreviewActivities> &
   ReturnType<typeof createHistoryActivities> &
   ReturnType<typeof createSupportActivities> &
-  ReturnType<typeof createAdoptActivities> &
   ReturnType<typeof createAdoptKubeadmActivities> &
   ReturnType<typeof createInventoryActivities> &
   ReturnType<typeof createNoticeActivities> &
@@ -62,7 +59,6 @@ export type FakeWorld = {
   readonly told: Notice[];
   /** Content of the store: the newest state and all journal entries. */
   readonly recorded: { state?: ClusterState; readonly journal: JournalEntry[] };
-  adoptable?: AdoptableCluster;
   lookUp?: StepLookup;
   /** What the fake activities observe of the cluster; undefined: everything is healthy. */
   facts?: (machines: readonly Machine[]) => PlanFacts;
@@ -264,11 +260,6 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
       await act('lookUpSteps');
       const found = await Promise.all(wanted.map(async (step) => world.lookUp?.find(step)));
       return found.filter((report) => report !== undefined);
-    },
-    findAdoptableCluster: async ({ name }) => {
-      await act('findAdoptableCluster');
-      if (world.adoptable !== undefined) return world.adoptable;
-      throw ApplicationFailure.create({ type: 'ClusterNotFoundError', message: `the store holds no cluster ${name}` });
     },
     sendNotice: async ({ notice }) => {
       await act('sendNotice');

@@ -29,6 +29,8 @@ import { startSimulator } from '../start-simulator.ts';
 import { hasEnded, runWorkers, sendApply, untilState, workerOptions } from './cluster-fixture.ts';
 import { anyAnswer, unlessItHangs } from './simulator-calls.ts';
 import { runRequest } from './temporal.ts';
+import type { WorkflowKeeper } from '../../activities/continuation/workflow-keeper.ts';
+import { createClusterRecords, type ClusterRecords } from '../../activities/store/cluster-records.ts';
 
 const example = fileURLToPath(new URL('../../examples/in-memory.yaml', import.meta.url));
 /** Folder for stores. It is in memory where possible, because the store waits for the disk at each write. */
@@ -39,6 +41,9 @@ export type SimulatedWorld = {
   readonly client: SimulatorClient;
   /** Health checks of the simulated control planes. They run only when the test calls them. */
   readonly watch: ControlPlaneWatch;
+  /** Continues clusters and fleets from the store. It makes no round by itself. */
+  readonly keeper: WorkflowKeeper;
+  readonly records: ClusterRecords;
   /** Opens the inventory of hosts in the worker's store. */
   readonly openInventory: () => Promise<Inventory>;
   /** Runs health checks as a worker does, until `done`. */
@@ -112,6 +117,8 @@ export async function createSimulatedWorld(
     folder,
     client,
     watch: activities.watch,
+    keeper: activities.keeper,
+    records: createClusterRecords(activities.store),
     openInventory: async () => createInventory({ store: activities.store, box: await unlockStore(activities.store, config.storeKey) }),
     lookUntil: (name, done) =>
       untilState(env, name, done, async () => {

@@ -1,19 +1,20 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { createAdoptActivities } from '../../activities/adopt/adopt-activities.ts';
-import { adoptedState } from '../../domain/recovery/adopt.ts';
+import type { createContinuationActivities } from '../../activities/continuation/continuation-activities.ts';
+import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
 import { quick } from '../contracts/activity-options.ts';
 import type { AdoptInput, AdoptResult } from '../contracts/request-contracts.ts';
-import { startCluster } from './start-cluster.ts';
 
-const { findAdoptableCluster } = proxyActivities<ReturnType<typeof createAdoptActivities>>(quick);
+type Activities = ReturnType<typeof createAdoptActivities> &
+  ReturnType<typeof createContinuationActivities> &
+  ReturnType<typeof createCommandActivities>;
+const { continueCluster, findMovedCluster, sendCommand } = proxyActivities<Activities>(quick);
 
-/**
- * Brings a cluster back under management after the loss of Temporal's database. It uses the store's record, the labels
- * of the Machines and the list of Nodes. No Machine is changed.
- */
-export async function adoptCluster({ name, ...caller }: AdoptInput): Promise<AdoptResult> {
-  const found = await findAdoptableCluster({ name });
-  const state = adoptedState({ ...found, ...caller, now: Date.now() });
-  await startCluster({ state, how: 'adopted', from: 'the store', actor: caller.actor });
-  return { identity: state.identity, machines: state.machines.length };
+/** Continues a cluster from the store at once. If it has moved on since, takes it as it is. No Machine is changed. */
+export async function adoptCluster({ name, leavesUnknown = false, ...caller }: AdoptInput): Promise<AdoptResult> {
+  const { identity, machines, hasMovedOn } = await continueCluster({ name, ...caller });
+  if (!hasMovedOn) return { identity, machines };
+  const running = await findMovedCluster({ name, leavesUnknown });
+  await sendCommand({ cluster: name, command: 'adopt', request: { running, ...caller } });
+  return { identity, machines: running.machines.length, changes: running.changes };
 }

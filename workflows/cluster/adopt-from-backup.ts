@@ -2,13 +2,15 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { createRecoveryRequestActivities } from '../../activities/recovery/recovery-request-activities.ts';
 import type { createSeedActivities } from '../../activities/recovery/seed-activities.ts';
 import { stateOfRunningCluster } from '../../domain/adopt/adopt-running.ts';
-import { transfer } from '../contracts/activity-options.ts';
+import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
+import { quick, transfer } from '../contracts/activity-options.ts';
 import type { AdoptInput } from '../contracts/request-contracts.ts';
 import { startCluster } from './start-cluster.ts';
 
 type Activities = ReturnType<typeof createRecoveryRequestActivities> & ReturnType<typeof createSeedActivities>;
 
 const { checkBackup, seedRunningCluster } = proxyActivities<Activities>(transfer);
+const { sendCommand } = proxyActivities<ReturnType<typeof createCommandActivities>>(quick);
 
 /** `key` is the exported backup key, which the CLI has encrypted for the worker. */
 type Input = AdoptInput & { readonly key: string; readonly leavesUnknown: boolean };
@@ -18,6 +20,7 @@ export async function adoptFromBackup({ name, key, leavesUnknown, ...caller }: I
   const { id, createdAt, cluster } = await checkBackup({ cluster: name, key, actor: caller.actor });
   const running = await seedRunningCluster({ name, uid: cluster.uid, id, leavesUnknown });
   const state = stateOfRunningCluster(running, { ...caller, now: Date.now() });
-  await startCluster({ state, how: 'adopted', from: `backup ${id}`, actor: caller.actor });
+  if (running.hasMovedOn === true) await sendCommand({ cluster: name, command: 'adopt', request: { running, ...caller } });
+  else await startCluster({ state, how: 'adopted', from: `backup ${id}`, actor: caller.actor });
   return { backup: { id, createdAt }, machines: state.machines.length, changes: running.changes };
 }

@@ -8,12 +8,14 @@ import type { ClusterWorkflowInput } from '../contracts/contracts.ts';
 import { ClusterSignals } from './signals.ts';
 
 /**
- * Holds the cluster's state; all changes go through this class. It validates, records and answers each command immediately and leaves the
+ * Holds the cluster's state; all changes go through this class. It validates and records each command immediately and leaves the
  * work to the main loop, because Temporal allows only ten updates in progress per workflow.
  */
 export class ClusterInbox {
   #state: ClusterState | undefined;
   readonly #name: string;
+  /** Number of commands that have changed the state. */
+  commands = 0;
   readonly signals = new ClusterSignals(this);
 
   constructor(input: ClusterWorkflowInput) {
@@ -50,12 +52,14 @@ export class ClusterInbox {
    */
   carryOut<Name extends CommandName>(name: Name, request: Requests[Name]): CommandAccepted {
     const { state, answer } = this.decide(name, request);
+    if (state !== this.#state) this.commands += 1;
     this.#state = state;
     return answer;
   }
 
   /** Handles a workflow cancellation from Temporal's Web UI by cancelling the cluster's open operations, if there are any. */
   cancelFromOutside(): void {
+    this.commands += 1;
     if (this.#state !== undefined) this.#state = cancelAll(this.#state);
   }
 }

@@ -8,6 +8,9 @@ import type { ClusterInbox } from './cluster-inbox.ts';
 import { summaryLine } from '../details/markdown.ts';
 import { toEvidence } from '../details/evidence.ts';
 import { blockUnrecorded } from './failures.ts';
+import { defined } from '../../api/defined.ts';
+import type { Evidence } from '../../domain/state/evidence.ts';
+import type { ClusterWorkflowInput } from '../contracts/contracts.ts';
 
 /**
  * Keeps the store's record up to date with the state. Journal entries have stable IDs and the store saves each only
@@ -16,10 +19,22 @@ import { blockUnrecorded } from './failures.ts';
 export class ClusterRecorder {
   readonly #inbox: ClusterInbox;
   readonly #journaled = new Set<string>();
+  /** The state that was last sent to the store. */
   #saved: ClusterState | undefined;
+  /** Version of the store's record. */
+  #stored: number | undefined;
+  /** Why the store has refused `#saved`. */
+  #refusal: Evidence | undefined;
+  #writing: Promise<void> | undefined;
 
-  constructor(inbox: ClusterInbox) {
+  constructor(inbox: ClusterInbox, { state, stored }: ClusterWorkflowInput) {
     this.#inbox = inbox;
+    this.#stored = state === undefined ? 0 : stored;
+  }
+
+  /** Returns what the next run of the workflow must know of the store. */
+  forNextRun(): Pick<ClusterWorkflowInput, 'stored'> {
+    return defined({ stored: this.#stored });
   }
 
   /** True if a user's request, such as a command, a pause or an approval, is not yet in the cluster's journal in the store. */
@@ -35,20 +50,45 @@ export class ClusterRecorder {
     if (this.hasUnsavedRequest() || mustBeRecorded(this.#inbox.current(), this.#saved)) await this.save();
   }
 
-  async save(): Promise<void> {
+  /** Returns the save that is under way, if there is one. */
+  whenIdle(): Promise<void> | undefined {
+    return this.#writing;
+  }
+
+  /** Saves the state if it has Machines that the store does not know, so that no machine is made without a record. */
+  async saveNames(): Promise<void> {
+    const known = new Set(this.#saved?.machines.map(({ name }) => name));
+    if (this.#inbox.current().machines.some(({ name }) => !known.has(name))) await this.save();
+  }
+
+  /**
+   * Waits until the store has the present state or a later one. One save runs at a time, so that each can name the one before it.
+   * @returns why the store has refused the state, if it has
+   */
+  async save(): Promise<Evidence | undefined> {
+    const { version } = this.#inbox.current();
+    while (version > (this.#stored ?? 0)) {
+      if (this.#writing === undefined && version <= (this.#saved?.version ?? 0)) return this.#refusal;
+      await (this.#writing ??= this.#write().finally(() => (this.#writing = undefined)));
+    }
+    return undefined;
+  }
+
+  async #write(): Promise<void> {
     const state = this.#inbox.current();
-    if (state.version === this.#saved?.version) return;
     this.#saved = state;
     const journal = journalOf(state, (id) => this.#journaled.has(id));
     for (const entry of journal) this.#journaled.add(entry.id);
     try {
-      await storeWith(summarize(state, journal)).recordCluster({ state, journal });
+      await storeWith(summarize(state, journal)).recordCluster({ state, journal, ...defined({ after: this.#stored }) });
+      this.#stored = state.version;
       this.#inbox.update((current) => forgetJournaled(current, (id) => this.#journaled.has(id)));
     } catch (error) {
       if (isCancellation(error)) throw error;
       for (const entry of journal) this.#journaled.delete(entry.id);
       const evidence = toEvidence(error, `cluster/${state.identity.name}: recording the cluster in the store`);
       log.warn('the store refused the record', { ...evidence });
+      this.#refusal = evidence;
       this.#inbox.update((current) => blockUnrecorded(current, { unrecorded: state, evidence }));
     }
   }

@@ -22,6 +22,7 @@ export function publishStatus(state: ClusterState): void {
     state.phase === 'Provisioned' &&
     state.machines.every((machine) => machine.phase === 'Running') &&
     state.failures === undefined &&
+    state.movedOn === undefined &&
     state.health === undefined;
   const wanted: readonly SearchAttributePair[] = [
     { key: clusterNameKey, value: state.identity.name },

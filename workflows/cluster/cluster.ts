@@ -17,11 +17,10 @@ import { beginScheduledPatch } from '../../domain/commands/patch.ts';
 import { recordHealth } from '../../domain/health/record-health.ts';
 import { recordAlerts } from '../../domain/signals/alerts.ts';
 import { askForHostAfterMs } from '../../domain/hosts/wait-for-host.ts';
-import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
+import { currentOperation, endOf, type ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Chore } from '../../domain/state/failure.ts';
 import { isForLater } from '../../domain/plan/begin-at-once.ts';
 import { recheckAfterMs } from '../../domain/plan/hold-ups.ts';
-import { hasRank, hasStage } from '../../domain/state/operation-kinds.ts';
 import { runningSteps } from '../../domain/state/plan-parts.ts';
 import { nextRemediation } from '../../domain/remediation/decide-remediation.ts';
 import { nextDue } from '../../domain/rollout/decide-due.ts';
@@ -53,6 +52,7 @@ import { reconcileSteps } from './interrupted-steps.ts';
 import { SkipSignaller } from './start-steps.ts';
 import { reconcile } from './reconcile.ts';
 import { Failures } from './failures.ts';
+import { sendNewNotices } from './tell-people.ts';
 
 /**
  * Manages one cluster from its creation to its deletion, and is the only writer of its control plane. It accepts
@@ -62,7 +62,12 @@ import { Failures } from './failures.ts';
 export async function clusterWorkflow(input: ClusterWorkflowInput): Promise<ClusterWorkflowResult> {
   const inbox = new ClusterInbox(input);
   const summary = new PublishedSummary();
-  const answered = handleCommands(inbox, () => summary.withdrawOld(inbox.current()), input.answered);
+  const recorder = new ClusterRecorder(inbox, input);
+  const saveCommand = () => {
+    summary.withdrawOld(inbox.current());
+    return CancellationScope.nonCancellable(() => recorder.save());
+  };
+  const answered = handleCommands(inbox, saveCommand, input.answered);
   setHandler(stepReportSignal, (report) => inbox.signals.report(report));
   setHandler(deliverySignal, inbox.signals.handler(recordDelivery));
   setHandler(healthSignal, inbox.signals.handler(recordHealth));
@@ -77,22 +82,23 @@ export async function clusterWorkflow(input: ClusterWorkflowInput): Promise<Clus
   // A cancel from Temporal's Web UI cancels only the cluster's operations. The workflow itself continues, because
   // without it nothing would manage the cluster.
   void CancellationScope.current().cancelRequested.catch(() => inbox.cancelFromOutside());
-  return CancellationScope.nonCancellable(() => keepCluster(input, { inbox, answered, shortSteps, summary }));
+  return CancellationScope.nonCancellable(() => keepCluster(input, { inbox, recorder, answered, shortSteps, summary }));
 }
 
 type Parts = {
   readonly inbox: ClusterInbox;
+  readonly recorder: ClusterRecorder;
   readonly answered: () => readonly AnsweredUpdate[];
   readonly shortSteps: ShortSteps;
   readonly summary: PublishedSummary;
 };
 
-async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, shortSteps, summary }: Parts): Promise<ClusterWorkflowResult> {
+async function keepCluster(input: ClusterWorkflowInput, parts: Parts): Promise<ClusterWorkflowResult> {
+  const { inbox, recorder, answered, shortSteps, summary } = parts;
   // Update-with-start is not atomic. If the first update is refused, this workflow must end, because there is no
   // cluster.
   if (!(await condition(() => inbox.hasState(), '10 seconds'))) return { outcome: 'refused' };
 
-  const recorder = new ClusterRecorder(inbox);
   const skips = new SkipSignaller();
   const backupSchedule = new BackupScheduleKeeper(inbox);
   const patchSchedule = new PatchScheduleKeeper(inbox);
@@ -101,6 +107,7 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
   // The store must have the cluster's record before anything is created, because an adoption finds only what is
   // recorded.
   await recorder.save();
+  await whileMovedOn(parts);
   let isReconciled = input.state === undefined;
   let untilDue: UntilDue = { seen: -1, rechecks: [], busyLoop: new BusyLoopDetector() };
 
@@ -122,9 +129,9 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
     }
     summary.withdrawOld(inbox.current());
     const seen = inbox.current().version;
-    // Saves users' commands and approvals to the store immediately, in parallel with planning. Reports of steps are saved later, together
-    // with the steps that follow from them.
-    const early = recorder.hasUnsavedRequest() ? recorder.save() : undefined;
+    // Saves operations that signals have started immediately, in parallel with planning. Reports of steps are saved later, together with
+    // the steps that follow from them.
+    const early = recorder.hasUnsavedRequest() ? recorder.save() : recorder.whenIdle();
     // Saves a schedule to the store before changing it in Temporal, so that it survives a loss of Temporal's database.
     const keep = (task: Chore, keeper: { sync: () => Promise<void> }) =>
       failures.attempt(task, async () => {
@@ -144,22 +151,41 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
     remediations.count(inbox.current());
     // Skips updating the Web UI while signals are queued, because handling them would change the page again.
     if (!inbox.signals.isWaiting()) showDetails(inbox.current());
-    const ended = endOf(inbox.current());
-    if (ended !== undefined) {
+    const outcome = endOf(inbox.current());
+    if (outcome !== undefined) {
       await recorder.save();
       await condition(allHandlersFinished);
-      return ended;
+      return { outcome };
     }
     summary.publish(inbox.current());
     // No continue-as-new while a step runs inside this workflow, because the step would be lost with this run.
     const mayContinue = !shortSteps.isBusy() && (input.continueAsNewEveryPass === true || workflowInfo().continueAsNewSuggested);
     if (mayContinue) {
       await recorder.save();
-      await condition(allHandlersFinished);
       await untilChanged(inbox, untilDue);
-      await continueAsNew<typeof clusterWorkflow>({ ...input, state: inbox.signals.informed(), answered: answered() });
+      await condition(allHandlersFinished);
+      await continueAsNew<typeof clusterWorkflow>({
+        ...input,
+        ...recorder.forNextRun(),
+        state: inbox.signals.informed(),
+        answered: answered(),
+      });
     }
     await untilChanged(inbox, untilDue);
+  }
+}
+
+/** Only shows the cluster and tells people, until a command ends the wait. Only a new workflow can begin with this wait (ADR 52). */
+async function whileMovedOn({ inbox, recorder, summary }: Parts): Promise<void> {
+  const isOver = (): boolean => inbox.current().movedOn === undefined;
+  while (!isOver()) {
+    publishStatus(inbox.current());
+    showDetails(inbox.current());
+    await sendNewNotices(inbox);
+    await recorder.save();
+    summary.publish(inbox.current());
+    await condition(() => isOver() || inbox.signals.isWaiting());
+    inbox.signals.takeNext({ isChanged: false });
   }
 }
 
@@ -197,15 +223,6 @@ async function untilChanged(inbox: ClusterInbox, { seen, rechecks, busyLoop }: U
   );
   if (waits.length === 0) await condition(isChanged);
   else await condition(isChanged, Math.min(...waits));
-}
-
-function endOf(state: ClusterState): ClusterWorkflowResult | undefined {
-  const operation = currentOperation(state);
-  if (operation?.phase === 'Undone') return { outcome: 'undone' };
-  if (hasRank(operation, 'deletion') && operation?.phase === 'Succeeded') {
-    return { outcome: hasStage(operation, 'release') ? 'released' : 'deleted' };
-  }
-  return undefined;
 }
 
 /** Metric `slipway_remediations`: counts ended remediations by the last action that was tried and by their result. */

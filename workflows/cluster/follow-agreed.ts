@@ -11,6 +11,7 @@ import { holdBack, type StepPlan } from '../../domain/plan/step-plan.ts';
 import { chore } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
+import type { AgreedPlan, Operation } from '../../domain/state/operation.ts';
 
 const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({
   ...chore,
@@ -40,7 +41,10 @@ type Own = { readonly operation: string; readonly plan: StepPlan; readonly facts
 async function followOne(inbox: ClusterInbox, { operation, plan, facts }: Own): Promise<StepPlan> {
   // While the operation is Blocked, only replacements of Machines run. They are not part of the confirmed plan, so they are not checked.
   if (currentOperation(inbox.current(), operation)?.phase === 'Blocked') return plan;
+  const { commands } = inbox;
   const checked = await checkAtStart(inbox, operation, facts);
+  // The caller drops a plan that a command has outdated, so its steps must not be taken from the confirmed plan.
+  if (inbox.commands !== commands) return plan;
   if (checked.action === 'lookAgain') {
     const { reasons } = checked;
     const state = inbox.current();
@@ -68,23 +72,26 @@ const go: Checked = { action: 'go', reasons: [] };
  */
 async function checkAtStart(inbox: ClusterInbox, id: string, seen: PlanFacts | undefined): Promise<Checked> {
   const { allocation, operations } = inbox.current();
-  const operation = operations.find((candidate) => candidate.id === id);
-  const agreed = operation?.plan;
-  if (operation === undefined || agreed === undefined || agreed.checked === true || allocation === undefined) return go;
+  if (uncheckedPlan(currentOperation({ operations }, id)) === undefined || allocation === undefined) return go;
   const facts = seen ?? (await observePlanFacts(factsRequest(inbox.current(), allocation)));
   const { checks: _checks, isPreview: _isPreview, ...observed } = facts;
   const unknown = Object.values(observed).flatMap((fact) => (fact.known ? [] : [fact.reason]));
   if (unknown.length > 0) return { action: 'lookAgain', reasons: unknown };
   const state = inbox.current();
   const now = currentOperation(state, id);
-  // Skips the check of the confirmed plan if the operation is no longer Running, for example because a newer command superseded it.
-  if (now?.phase !== 'Running') return go;
+  const agreed = uncheckedPlan(now);
+  // Reads the operation again, because a command may have changed or superseded it while the cluster was observed.
+  if (now?.phase !== 'Running' || agreed === undefined) return go;
   const paused = pauseThatHolds(state, now);
   if (paused !== undefined) return { action: 'lookAgain', reasons: [describePause(paused)] };
   const order = orderOf(state.desired, projectSteps(state, id, facts).steps);
   if (order.hash !== agreed.hash) return { action: 'stop', reasons: compareOrders(agreed.lanes, order.lanes) };
-  inbox.update((current) => withOperation(current, { ...operation, plan: { ...agreed, checked: true } }));
+  inbox.update((current) => withOperation(current, { ...now, plan: { ...agreed, checked: true } }));
   return go;
+}
+
+function uncheckedPlan(operation: Operation | undefined): AgreedPlan | undefined {
+  return operation?.plan?.checked === true ? undefined : operation?.plan;
 }
 
 function stop(inbox: ClusterInbox, operations: readonly string[], reasons: readonly string[]): StepPlan {

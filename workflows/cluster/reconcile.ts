@@ -36,7 +36,7 @@ const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivit
 
 /**
  * Plans and starts the next steps. Returns the plan, or undefined if there is none, because the cluster could not be
- * observed or new Machines got no addresses.
+ * observed, new Machines got no addresses, or a command has outdated it.
  */
 export async function reconcile(
   inbox: ClusterInbox,
@@ -55,10 +55,13 @@ export async function reconcile(
   let facts: PlanFacts | undefined;
   await failures.attempt('plan', async () => {
     const awaited = [...(await ensureMachinesNamed(inbox)), ...((await ifBlocked(inbox, nameReplacements)) ?? [])];
+    await recorder.saveNames();
     const wanted = await planWithFacts(inbox, awaited);
     facts = wanted.facts;
     const next = await followAgreed(inbox, { ...wanted, plan: withinRoom(inbox.current(), wanted.plan) });
-    plan = withWaits(next, next.surge === undefined ? awaited : await ensureMachinesNamed(inbox, next.surge));
+    const waits = next.surge === undefined ? awaited : await ensureMachinesNamed(inbox, next.surge);
+    // A command may have come during any of these waits. The plan knows nothing of it, so the next pass plans again.
+    if (inbox.commands === wanted.commands) plan = withWaits(next, waits);
   });
   // Saves the cluster's state to the store while the steps start, because a save afterwards would need another workflow task.
   if (plan?.action === 'start') await Promise.all([startSteps(inbox, plan.start, shortSteps), recorder.keepUp()]);
@@ -92,17 +95,17 @@ function forgetWhatIsOver(state: ClusterState, facts: PlanFacts | undefined): Cl
 async function planWithFacts(
   inbox: ClusterInbox,
   awaited: readonly Wait[],
-): Promise<{ readonly plan: ClusterStepPlan; readonly facts?: PlanFacts }> {
+): Promise<{ readonly plan: ClusterStepPlan; readonly facts?: PlanFacts; readonly commands: number }> {
   const plan = planNow(inbox, undefined, awaited);
   const { allocation } = inbox.current();
-  if (plan.action !== 'observe' || allocation === undefined) return { plan };
+  if (plan.action !== 'observe' || allocation === undefined) return { plan, commands: inbox.commands };
   const { machines } = inbox.current();
   const seen = await observePlanFacts(factsRequest(inbox.current(), allocation));
   const facts = withNewMachines(seen, machines, inbox.current().machines);
   inbox.update((state) => recordUpgradeWays(recordEtcdVersions(state, facts.etcd), facts));
   // A command may have changed the cluster's state while Nodes and etcd were being read. The observations are still valid, so the planner
   // combines them with the newest state.
-  return { plan: planNow(inbox, facts, awaited), facts };
+  return { plan: planNow(inbox, facts, awaited), facts, commands: inbox.commands };
 }
 
 /** Looks at the maintenance windows before it plans, because one may have closed while an activity ran. */

@@ -10,10 +10,10 @@ import { anyHost } from '../../domain/state/serving-host.ts';
 
 /**
  * Generation of the workflow code. It increases with every change after which Temporal could not replay older histories. Each generation
- * has its own task queues, so a worker never gets tasks of an older generation. Instead it restarts the workflows of that generation's
- * clusters from their recorded state (docs/adr/0014-new-versions-restart-workflows.md).
+ * has its own task queues, so a worker never gets tasks of an older generation. Instead it continues that generation's
+ * clusters from the store (docs/adr/0014-new-versions-restart-workflows.md).
  */
-export const workflowGeneration = 27;
+export const workflowGeneration = 28;
 
 export const controlTaskQueue = `slipway-${workflowGeneration}`;
 
@@ -50,6 +50,8 @@ export type ClusterWorkflowInput = {
   readonly name: string;
   /** State of the cluster. Set after a continue-as-new or an adoption; otherwise the first command creates it. */
   readonly state?: ClusterState;
+  /** Version of the cluster's record in the store. Undefined after an adoption or a recovery, whose state replaces any older record. */
+  readonly stored?: number;
   /** Results of the newest Temporal updates before a continue-as-new, so that an update which is sent again is not executed twice. */
   readonly answered?: readonly AnsweredUpdate[];
   /** Only for tests: forces a continue-as-new after every pass of the main loop. */
@@ -71,18 +73,11 @@ export type AutoscaleInput = {
 };
 export type AutoscaleResult = { /** Changes that were requested from the cluster workflow. */ readonly changes: readonly GroupChange[] };
 
-/**
- * Workflow ID of `takeOverClusters`. Every worker starts it before it accepts tasks. Because they all use this ID, only
- * one runs at a time.
- */
-export const takeOverWorkflowId = 'installation/take-over';
-
 /** Names of the workflow types that workers start or look for. */
 export const workflowTypes = {
   cluster: 'clusterWorkflow',
   fleet: 'fleetWorkflow',
   pool: 'poolWorkflow',
-  takeOver: 'takeOverClusters',
   backup: 'backupCluster',
   backupForRecovery: 'backupForRecovery',
   scheduledPatch: 'startScheduledPatch',

@@ -11,6 +11,7 @@ const reads = [
   'listBackupKeys',
   'listBackups',
   'listHosts',
+  'listUnmanaged',
   'listKubeconfigs',
   'listPools',
   'observeBackups',

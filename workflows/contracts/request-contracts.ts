@@ -57,8 +57,9 @@ export type MachineReference = SshReach & { readonly name: string; readonly uid:
 /**
  * Input of `adoptCluster`, which starts a cluster workflow again from the store, the Machines' labels and the Nodes.
  */
-export type AdoptInput = { readonly name: string; readonly actor: string; readonly reason?: string };
-export type AdoptResult = { readonly identity: ClusterIdentity; readonly machines: number };
+export type AdoptInput = { readonly name: string; readonly leavesUnknown?: boolean; readonly actor: string; readonly reason?: string };
+/** `changes` is set if the cluster had moved on. It lists what differed from the store, and the cluster is paused. */
+export type AdoptResult = { readonly identity: ClusterIdentity; readonly machines: number; readonly changes?: readonly string[] };
 
 /** Input of `adoptKubeadm`, which examines an existing kubeadm cluster. It changes nothing unless `takeOver` is set. */
 export type AdoptKubeadmInput = {
@@ -75,16 +76,4 @@ export type AdoptKubeadmInput = {
 export type AdoptKubeadmResult = {
   readonly report: KubeadmReport;
   /** Number of adopted Machines. Undefined: the cluster was not taken over. */ readonly machines?: number;
-};
-
-/**
- * Lists the clusters that were moved from an older Slipway version's workflows to this version. Failed moves are retried when the next
- * Temporal worker starts.
- */
-export type TakeOverResult = {
-  readonly clusters: readonly string[];
-  readonly failed: readonly {
-    /** ID of the workflow that could not be taken over. */ readonly workflow: string;
-    readonly reason: string;
-  }[];
 };

@@ -16,6 +16,7 @@ import { judgeRecovery } from '../cluster/survey-recovery.ts';
 import { admission, interactive, once, quick, survey, transfer, transferOnce } from '../contracts/activity-options.ts';
 import { hostTaskQueue, waitingTaskQueue } from '../contracts/contracts.ts';
 import { onHost, type HostActivities } from '../contracts/host-activities.ts';
+import type { createContinuationActivities } from '../../activities/continuation/continuation-activities.ts';
 
 /**
  * Short workflows through which the CLI reads or requests something, because it can talk only to Temporal. Most wrap a single activity and
@@ -25,6 +26,7 @@ import { onHost, type HostActivities } from '../contracts/host-activities.ts';
 type Requests = ReturnType<typeof createBackupRequestActivities> &
   ReturnType<typeof createBackupScheduleActivities> &
   Pick<ReturnType<typeof createClusterReleaseActivities>, 'planClusterRelease'> &
+  ReturnType<typeof createContinuationActivities> &
   ReturnType<typeof createHistoryActivities> &
   ReturnType<typeof createInventoryActivities> &
   ReturnType<typeof createObserveActivities> &
@@ -78,7 +80,8 @@ export async function checkSource(input: Parameters<Requests['checkSource']>[0])
 
 export const { listHosts, cordonHost, removeHost, listPools, savePools, removePool } = answering;
 export const { saveProbes } = answering;
-export const { checkHosts } = surveying;
+export const { checkHosts, continueAll } = surveying;
+export const { listUnmanaged } = answering;
 
 /** Adds hosts in parallel. Returns one result for each, in the order of the request. */
 export async function addHosts({ hosts }: { readonly hosts: readonly Parameters<Requests['addHost']>[0][] }) {

@@ -7,6 +7,10 @@ import { scratchOfTest } from '../../scratch.ts';
 import { accepted } from '../../unit/domain/support/clusters.ts';
 import { openTestStore } from './open-store.ts';
 import { sampleDesired } from './sample-records.ts';
+import { stateOf } from '../../../activities/store/cluster-record.ts';
+import { StaleWorkflowError } from '../../../activities/store/errors.ts';
+import { annotate } from '../../../domain/commands/annotate.ts';
+import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 
 const owner = { role: 'worker', name: 'demo-md-0' } as const;
 const now = Date.UTC(2026, 10, 21);
@@ -41,11 +45,38 @@ test('the store keeps each accepted specification with its author and reason, wh
   ]);
 });
 
-test('the store refuses a second writer with another specification under the same revision', async () => {
+test('the record has the whole state', async () => {
+  const { activities, records, created } = await openWorker(scratchOfTest());
+  const state = { ...created, paused: { actor: 'ada@laptop', at: now }, previous: created.desired };
+  await activities.recordCluster({ state, journal: [], after: 0 });
+  const record = await records.load('uid-1');
+  expect(record && stateOf(record)).toEqual(state);
+  expect(record?.standing).toEqual({ paused: state.paused });
+});
+
+test('the store accepts a repeated save, and refuses a workflow that does not know its record', async () => {
+  const { activities, created } = await openWorker(scratchOfTest());
+  const save = (state: ClusterState, after: number) => activities.recordCluster({ state, journal: [], after });
+  const paused = { ...created, version: 7, paused: { actor: 'ada@laptop', at: now } };
+  await save(paused, 0);
+  await save(paused, 0);
+  for (const version of [6, 7, 8]) await expect(save({ ...created, version }, 5)).rejects.toThrow(StaleWorkflowError);
+  await save({ ...paused, version: 8 }, 7);
+});
+
+test('an annotation of the cluster is saved by a worker that has not seen its revision', async () => {
   const directory = scratchOfTest();
-  const { activities, created } = await openWorker(directory);
+  const { activities, records, created } = await openWorker(directory);
   await activities.recordCluster({ state: created, journal: [] });
-  const other = await openWorker(directory);
-  const state = { ...created, version: created.version + 1, desired: sampleDesired({ replicas: 9 }) };
-  await expect(other.activities.recordCluster({ state, journal: [] })).rejects.toThrow('another specification');
+  const state = accepted(annotate(created, { actor: 'ada', set: { 'slipway.dev/deletion-protection': 'true' }, remove: [] }, now));
+  await (await openWorker(directory)).activities.recordCluster({ state, journal: [], after: created.version });
+  expect((await records.load('uid-1'))?.desired).toEqual(state.desired);
+});
+
+test('a revision that no record refers to is replaced', async () => {
+  const { activities, records, created } = await openWorker(scratchOfTest());
+  await activities.recordCluster({ state: created, journal: [] });
+  await records.saveRevision('uid-1', 2, { desired: sampleDesired({ replicas: 9 }), actor: 'lost', reason: '', at: now });
+  await activities.recordCluster({ state: { ...created, version: 9, revision: 2 }, journal: [], after: created.version });
+  expect((await records.listRevisions('uid-1'))[1]?.desired).toEqual(created.desired);
 });

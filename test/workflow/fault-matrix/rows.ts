@@ -30,7 +30,7 @@ const wherePlanned = { in: ['control plane', 'repairs', 'rollouts'] } as const;
 /** Row for the activities that back up etcd before an upgrade, which run only in the scenario "rollouts". */
 const beforeUpgrade = { in: ['rollouts'] } as const;
 const backedUp = { not: 'backups run beside the cluster: test/workflow/backups.test.ts' } as const;
-const takenOver = { not: "begins a cluster's workflow from an older release's: test/e2e/take-over.test.ts" } as const;
+const adopted = { not: 'an adoption, which replaces a workflow or its state: test/workflow/adopt.test.ts' } as const;
 const recovering = { not: 'a recovery: recovery.test.ts strikes it' } as const;
 const lent = { not: 'changes the inventory for somebody at a terminal: test/integration/activities/inventory-activities.test.ts' } as const;
 const byHelm = { not: 'helm needs a real API server: test/full/helm.test.ts kills the worker during it' } as const;
@@ -188,11 +188,10 @@ export const rows: Readonly<Record<Subject, Row>> = {
   removeMirror: released,
   lookAtKubeadmCluster: asked,
   takeOverKubeadmCluster: { not: 'takes over what Slipway has not made: test/full/hosts/adopt-kubeadm.test.ts' },
-  findAdoptableCluster: { not: 'adoption, which reads and then starts an entity: test/full/adopt.test.ts' },
-  findOlderWorkflows: { beside: 'once for each Temporal server, as its first worker starts: test/e2e/take-over.test.ts' },
-  takeOverCluster: takenOver,
-  repeatWorkflow: takenOver,
-  endWorkflow: takenOver,
+  continueAll: asked,
+  listUnmanaged: asked,
+  continueCluster: adopted,
+  findMovedCluster: adopted,
   lookUpCluster: asked,
   previewManifest: asked,
   findNodeDrift: asked,

@@ -39,7 +39,6 @@ const unrecorded = [
   'removeEtcdMember',
   'revokeKubeconfig',
   'startScheduledPatch',
-  'takeOverClusters',
   'uncordonNode',
 ];
 

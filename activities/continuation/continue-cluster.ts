@@ -1,0 +1,126 @@
+import { decideMovedOn, type Shown } from '../../domain/adopt/moved-on.ts';
+import { adoptedState, type AdoptableCluster } from '../../domain/recovery/adopt.ts';
+import { continuedState, decideContinuation, withMovedOn, type Continuation } from '../../domain/recovery/decide-continuation.ts';
+import { endOf, type ClusterState } from '../../domain/state/cluster-state.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { automatic } from '../../domain/state/operation.ts';
+import { runningSteps } from '../../domain/state/plan-parts.ts';
+import type { Services } from '../runtime/services.ts';
+import { stateOf, type ClusterRecord } from '../store/cluster-record.ts';
+import type { WorkflowRuns } from '../temporal/workflow-runs.ts';
+import { readLastRun } from './read-last-run.ts';
+
+export type ContinueDeps = Pick<Services, 'records' | 'now'> & {
+  readonly runs: WorkflowRuns;
+  readonly workflow: {
+    readonly type: string;
+    readonly idOf: (cluster: string) => string;
+    /** Workflow types of steps. */
+    readonly steps: readonly string[];
+  };
+  /** Reads the cluster of a record that has only a part of the state. Undefined: this worker cannot reach the cluster. */
+  readonly findAdoptable: (record: ClusterRecord) => Promise<AdoptableCluster | undefined>;
+  /** Reads what a cluster shows of itself. Undefined: it was compared with the store already, or this worker cannot reach it. */
+  readonly look: (state: ClusterState) => Promise<Shown | undefined>;
+  /** Removes the schedules and secrets of a cluster that has ended, and writes its tombstone. */
+  readonly forget: (identity: ClusterIdentity, how?: 'released') => Promise<void>;
+};
+
+/** Who asks for a continuation. It shows only in the adoption of a record that has a part of the state. */
+export type Asker = { readonly actor: string; readonly reason?: string };
+
+/** `wasOlder`: an older version has run the cluster until now. */
+export type Continued = { readonly reasons: readonly string[]; readonly wasOlder: boolean };
+
+/**
+ * Gives a cluster a workflow of this generation that has its newest state, unless it has one (ADR 52). It can be interrupted anywhere,
+ * because the former workflow's history and the store still have all that the next call needs.
+ * @returns undefined if no workflow was started
+ */
+export async function continueCluster(
+  deps: ContinueDeps,
+  name: string,
+  asker: Asker = { actor: automatic },
+): Promise<Continued | undefined> {
+  const first = await inspect(deps, name, asker);
+  const movedOn = await findMovedOn(deps, first, () => inspect(deps, name, asker));
+  if (first.decision.action === 'leave' && movedOn === undefined) return undefined;
+  const reasons = movedOn === undefined ? first.decision.reasons : ['the cluster has moved on'];
+  const reason = reasons.join('; ');
+  // Ends the workflow before its steps, which it would take for failed, and before the last read, so that it answers nothing after that.
+  if (first.run?.isOpen === true) await deps.runs.end(first.run, reason);
+  const { decision, state, run, record } = first.run?.isOpen === true ? await inspect(deps, name, asker) : first;
+  if (state === undefined || run?.isOpen === true) return undefined;
+  if (movedOn !== undefined || (decision.action === 'continue' && decision.stopsSteps))
+    await endSteps(deps, [state, run?.save?.state], reason);
+  const held = movedOn === undefined ? state : withMovedOn(state, movedOn, deps.now());
+  const saved = await save(deps, held, record);
+  const end = endOf(state);
+  if (end !== undefined) return void (await deps.forget(state.identity, end === 'released' ? end : undefined));
+  const args = [{ name, state: saved, stored: saved.version }];
+  await deps.runs.begin({ workflowId: deps.workflow.idOf(name), type: deps.workflow.type }, { args, reason });
+  return { reasons, wasOlder: first.run?.generation === 'older' && first.run.isOpen };
+}
+
+type Inspected = Awaited<ReturnType<typeof inspect>>;
+
+/** Returns the record of the live cluster with this name, else that of the last one. */
+export async function findNewestRecord(records: Services['records'], name: string): Promise<ClusterRecord | undefined> {
+  const live = await records.findByName(name);
+  const [last] = live === undefined ? await records.listByName(name) : [];
+  return last === undefined ? live : records.load(last.uid);
+}
+
+async function inspect(deps: ContinueDeps, name: string, asker: Asker) {
+  const { records, runs, workflow, now } = deps;
+  const before = await findNewestRecord(records, name);
+  const found = await runs.find(workflow.idOf(name));
+  const run = found && { ...found, ...(await readLastRun(runs, found)) };
+  const record = await findNewestRecord(records, name);
+  const [earlier, stored] = [before, record].map((each) => each && { ...each, state: stateOf(each) });
+  const decision: Continuation =
+    record?.fromBackup === true
+      ? { action: 'leave', reasons: ['a recovery or an adoption from a backup starts its workflow'] }
+      : decideContinuation({ before: earlier, after: stored }, run, now());
+  const isRebuilt = decision.action === 'rebuild' && record !== undefined && record.deletedAt === undefined;
+  const adoptable = isRebuilt ? await deps.findAdoptable(record) : undefined;
+  const kept = decision.action === 'leave' && run?.isOpen === true && run.generation === 'same' ? stored?.state : undefined;
+  const state =
+    decision.action === 'continue' ? decision.state : (kept ?? (adoptable && adoptedState({ ...adoptable, ...asker, now: now() })));
+  return { decision, state, run, record };
+}
+
+/** Returns how the cluster has changed since its state. Undefined: it has not, or that cannot be told. */
+async function findMovedOn(deps: ContinueDeps, first: Inspected, again: () => Promise<Inspected>): Promise<readonly string[] | undefined> {
+  // A rebuilt state counts its operations anew. Its record is older than any mark.
+  const comparable = ({ state, decision }: Inspected) => state && (decision.action === 'rebuild' ? { ...state, operationCount: 0 } : state);
+  const before = comparable(first);
+  const shown = before && before.movedOn === undefined ? await deps.look(before) : undefined;
+  if (before === undefined || shown === undefined || decideMovedOn([before, before], shown).action === 'trust') return undefined;
+  const { action, reasons } = decideMovedOn([before, comparable(await again()) ?? before], shown);
+  return action === 'hold' ? reasons : undefined;
+}
+
+/** Ends the steps that Temporal lists, and those of the states, because the list lags behind. */
+async function endSteps(
+  { runs, workflow }: ContinueDeps,
+  states: readonly [ClusterState, ClusterState | undefined],
+  reason: string,
+): Promise<void> {
+  const listed = (await runs.listOpen(`${workflow.idOf(states[0].identity.name)}/`)).filter(({ type }) => workflow.steps.includes(type));
+  const known = states.flatMap((state) => (state === undefined ? [] : runningSteps(state))).filter(({ runsIn }) => runsIn === undefined);
+  const ids = new Set([...listed.map(({ workflowId }) => workflowId), ...known.map(({ id }) => id)]);
+  await Promise.all([...ids].map((workflowId) => runs.end({ workflowId }, reason)));
+}
+
+/** Saves the state under a version that no former workflow has, so that the store refuses what those may still send. */
+async function save({ records, now }: ContinueDeps, state: ClusterState, record: ClusterRecord | undefined): Promise<ClusterState> {
+  const { name, uid } = state.identity;
+  const isOwn = record?.identity.uid === uid;
+  // An older store may still have the name's former cluster. It counts as released, so that nothing of it is deleted on that guess.
+  if (record !== undefined && !isOwn) await records.markDeleted(record.identity.uid, now(), 'released');
+  if (!isOwn) await records.takeName(name, uid);
+  const continued = continuedState(state, isOwn ? record.version : undefined);
+  await records.saveState(continued);
+  return continued;
+}

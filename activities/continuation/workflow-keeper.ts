@@ -1,0 +1,183 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { currentWave } from '../../domain/fleet/fleet-state.ts';
+import { endOf, type ClusterState } from '../../domain/state/cluster-state.ts';
+import { scrub } from '../../domain/secrets/scrub.ts';
+import { takeTurns } from '../runtime/take-turns.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
+import type { ClusterRecord } from '../store/cluster-record.ts';
+import { listFleets, readFleet } from '../store/fleet-records.ts';
+import type { WorkflowRun } from '../temporal/workflow-runs.ts';
+import type { ClusterMarks } from './cluster-marks.ts';
+import { continueCluster, type Asker, type ContinueDeps, type Continued } from './continue-cluster.ts';
+import { continueFleet, type FleetDeps } from './continue-fleet.ts';
+import { createMarkKeeper } from './keep-marks.ts';
+
+type Deps = Omit<ContinueDeps, 'look'> & {
+  readonly fleets: FleetDeps;
+  readonly marks: ClusterMarks;
+  readonly serves: (state: ClusterState) => boolean;
+  /** Types of an older version's workflows that are started again from their input. All others are ended. */
+  readonly repeated: readonly string[];
+  readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
+};
+
+/** `subject` is a workflow's ID, such as "cluster/demo" or "fleet/shop". */
+type Finding = { readonly subject: string; readonly reason: string };
+
+/** What a worker has continued since the last report, and what is still not managed. */
+type Report = { readonly continued: readonly (Finding & Pick<Continued, 'wasOlder'>)[]; readonly unmanaged: readonly Unmanaged[] };
+
+/** A cluster or fleet that nothing manages. `hasMovedOn`: it has a workflow, which waits for a person. */
+type Unmanaged = Finding & { readonly hasMovedOn: boolean };
+
+export type WorkflowKeeper = ReturnType<typeof createWorkflowKeeper>;
+
+const everyMs = 10_000;
+const sideBySide = 20;
+/** How long an older worker may work on a request of an older command before the request is taken over or ended. */
+const olderRequestMs = 60_000;
+const never = new AbortController().signal;
+
+/**
+ * Keeps a workflow of this generation running for each cluster and fleet of the store. It is not a workflow itself, because it must run
+ * before the worker takes its first task, and must outlast Temporal's database (ADR 52).
+ */
+export function createWorkflowKeeper(deps: Deps) {
+  const { records, runs, workflow, fleets, warn } = deps;
+  const continued = new Map<string, Continued>();
+  const failed = new Map<string, string>();
+  const working = new Map<string, Promise<unknown>>();
+  const inTurn = takeTurns();
+  /** The latest version that each record is known to have had, by UID. */
+  let seen = new Map<string, number>();
+  /** False before the first round and after a failed one, when Temporal's database or the store may have been replaced. */
+  let isSure = false;
+  let isRunning = false;
+
+  /** Runs one work at a time for each workflow, and remembers its result for the report. */
+  const attend = (subject: string, work: () => Promise<Continued | undefined>): Promise<void> => {
+    const turn = (working.get(subject) ?? Promise.resolve()).then(work).then((result) => {
+      failed.delete(subject);
+      if (result === undefined) return;
+      continued.set(subject, result);
+      warn('a workflow is continued from the store', { workflowId: subject, reason: result.reasons.join('; ') });
+    });
+    const settled: Promise<unknown> = turn.catch(() => undefined).then(() => working.get(subject) === settled && working.delete(subject));
+    working.set(subject, settled);
+    return turn;
+  };
+  const noteFailure = (subject: string) => (error: unknown) => {
+    const reason = scrub(error instanceof Error ? error.message : String(error));
+    if (failed.get(subject) !== reason) warn('a workflow could not be continued; the worker keeps trying', { workflowId: subject, reason });
+    failed.set(subject, reason);
+  };
+
+  const attendCluster = (name: string, asker?: Asker) =>
+    attend(workflow.idOf(name), () => continueCluster({ ...deps, look: marks.look }, name, asker));
+  const marks = createMarkKeeper({ ...deps, hold: attendCluster });
+
+  const takeOver = async (run: WorkflowRun): Promise<undefined> => {
+    const reason = 'an older version ran it';
+    // Ends exactly the listed run, because another worker may have replaced it already.
+    const args = deps.repeated.includes(run.type) ? await runs.readArguments(run) : undefined;
+    if (args === undefined) await runs.end(run, reason);
+    else if ((await runs.find(run.workflowId))?.runId === run.runId) await runs.begin(run, { args, reason, replaces: true });
+  };
+
+  /** Lists the clusters and fleets that need a workflow or have one. `current` has the IDs of the open runs that no older version started. */
+  const survey = async () => {
+    const open = await runs.listOpen();
+    const stored = await records.listUnended().catch((error: unknown) => void noteFailure('store')(error));
+    if (stored !== undefined) failed.delete('store');
+    const current = new Set(open.filter(({ generation }) => generation !== 'older').map(({ workflowId }) => workflowId));
+    const namesOf = ({ type, idOf }: FleetDeps['workflow']) =>
+      open.filter((run) => run.type === type).map(({ workflowId }) => workflowId.slice(idOf('').length));
+    const clusters = [...new Set([...(stored ?? []).filter(needsWorkflow).map(({ identity }) => identity.name), ...namesOf(workflow)])];
+    const running = namesOf(fleets.workflow);
+    const unfinished = await inBatches(await listFleets(fleets.store), sideBySide, async (name) => {
+      const state = running.includes(name) ? undefined : await readFleet(fleets.store, name);
+      return state !== undefined && currentWave(state) !== undefined ? [name] : [];
+    });
+    return { open, stored, current, clusters, fleetNames: [...running, ...unfinished.flat()] };
+  };
+
+  const round = async (): Promise<void> => {
+    const wasSure = isSure;
+    isSure = false;
+    const known = new Map(seen);
+    const { open, stored = [], current, clusters, fleetNames } = await survey();
+    const isInDoubt = !wasSure || stored.some(({ identity, version }) => version < (known.get(identity.uid) ?? 0));
+    if (isInDoubt) marks.distrustAll();
+    const attendEach = (names: readonly string[], idOf: (name: string) => string, work: (name: string) => Promise<void>) => {
+      const due = names.filter((name) => isInDoubt || !current.has(idOf(name)) || failed.has(idOf(name)));
+      return inBatches(due, sideBySide, (name) => work(name).catch(noteFailure(idOf(name))));
+    };
+    await attendEach(clusters, workflow.idOf, attendCluster);
+    await attendEach(fleetNames, fleets.workflow.idOf, (name) => attend(fleets.workflow.idOf(name), () => continueFleet(fleets, name)));
+    const others = open.filter(({ generation, type, startedAt, workflowId }) => {
+      const isOwn = type === workflow.type || type === fleets.workflow.type || workflow.steps.includes(type);
+      return generation === 'older' && !isOwn && (!wasSure || deps.now() - startedAt > olderRequestMs || failed.has(workflowId));
+    });
+    await inBatches(others, sideBySide, (run) => attend(run.workflowId, () => takeOver(run)).catch(noteFailure(run.workflowId)));
+    seen = new Map(stored.map(({ identity, version }) => [identity.uid, version]));
+    isSure = true;
+    if (isRunning) for (const uid of seen.keys()) void marks.update(uid);
+  };
+
+  const tryRound = (): Promise<void> => inTurn(never, round).then(() => void failed.delete('installation'), noteFailure('installation'));
+
+  const listUnmanaged = async (): Promise<readonly Unmanaged[]> => {
+    const { stored = [], current, clusters, fleetNames } = await survey();
+    const missing = [...clusters.map(workflow.idOf), ...fleetNames.map(fleets.workflow.idOf)].filter((id) => !current.has(id));
+    const found = await inBatches(missing, sideBySide, async (subject) => {
+      const run = await runs.find(subject);
+      const reason = `has no workflow of this version${failed.has(subject) ? `: ${failed.get(subject)}` : ''}`;
+      return run?.isOpen === true && run.generation !== 'older' ? [] : [{ subject, reason, hasMovedOn: false }];
+    });
+    const moved = stored.flatMap(({ identity, work }) =>
+      work?.movedOn === undefined
+        ? []
+        : [{ subject: workflow.idOf(identity.name), reason: `has moved on: ${work.movedOn.reasons.join('; ')}`, hasMovedOn: true }],
+    );
+    const unread = failed.has('store') ? [{ subject: 'store', reason: `cannot be read: ${failed.get('store')}`, hasMovedOn: false }] : [];
+    return [...unread, ...found.flat(), ...moved];
+  };
+
+  return {
+    /** Continues a cluster at once if it needs that. */
+    continueCluster: attendCluster,
+    /** Holds a cluster if it turns out to have moved on, for one that did not answer when the worker started. */
+    compare: async (uid: string): Promise<void> => (isRunning ? marks.compare(uid) : undefined),
+    /** Is told of each state that a workflow has saved. */
+    recorded({ identity: { uid }, version }: ClusterRecord): void {
+      if (!isRunning) return;
+      seen.set(uid, version);
+      void marks.update(uid);
+    },
+
+    async continueAll(): Promise<Report> {
+      await tryRound();
+      const unmanaged = await listUnmanaged();
+      const news = [...continued].map(([subject, { reasons, wasOlder }]) => ({ subject, reason: reasons.join('; '), wasOlder }));
+      continued.clear();
+      return { continued: news, unmanaged };
+    },
+
+    listUnmanaged,
+
+    /** Makes the first round, and returns a function that makes further ones until its signal aborts. */
+    async start(): Promise<(signal: AbortSignal) => Promise<void>> {
+      isRunning = true;
+      await tryRound();
+      return async (signal) => {
+        while (await delay(everyMs, true, { signal }).catch(() => false)) await tryRound();
+        isRunning = false;
+      };
+    },
+  };
+}
+
+/** False for a backup's record, which its recovery or adoption continues, and for a cluster that has ended. */
+function needsWorkflow({ fromBackup, deletedAt, work }: ClusterRecord): boolean {
+  return fromBackup === undefined && (work === undefined ? deletedAt === undefined : endOf(work) === undefined);
+}

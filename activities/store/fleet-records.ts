@@ -1,0 +1,23 @@
+import { z } from 'zod';
+import type { FleetState } from '../../domain/fleet/fleet-state.ts';
+import type { Store } from '../seams/store.ts';
+import { encodeJson, readJson } from './store-json.ts';
+
+const PREFIX = 'fleets/';
+const keyOf = (fleet: string): string => `${PREFIX}${fleet}.json`;
+const envelope = z.looseObject({ schemaVersion: z.literal(1), version: z.int(), waves: z.array(z.unknown()) });
+export const fleetSchema = z.custom<FleetState>((value) => envelope.safeParse(value).success);
+
+export async function listFleets(store: Store): Promise<readonly string[]> {
+  return (await store.list(PREFIX)).map((key) => key.slice(PREFIX.length, -'.json'.length));
+}
+
+export function readFleet(store: Store, name: string): Promise<FleetState | undefined> {
+  return readJson(store, keyOf(name), fleetSchema);
+}
+
+/** Saves the state of a fleet, unless the store has a later one. */
+export async function saveFleet(store: Store, state: FleetState): Promise<void> {
+  const { version = 0 } = (await readFleet(store, state.name)) ?? {};
+  if (version < state.version) await store.put(keyOf(state.name), encodeJson(state));
+}
