@@ -107,6 +107,8 @@ import { createDrillRecords } from '../activities/store/drill-records.ts';
 import { createLookActivities } from '../activities/backup-server/look-activities.ts';
 import { createRehearsalActivities } from '../activities/backup-server/rehearsal-activities.ts';
 import { createRiskActivities } from '../activities/watch/risk-activities.ts';
+import { createUptimeActivities, trackUptime } from '../activities/watch/uptime.ts';
+import { IDENTITY_KEY } from '../activities/store/store-identity.ts';
 import { composeMirrors, connectMirrors } from './mirrors.ts';
 import { createMirrorActivities } from '../activities/mirror/mirror-activities.ts';
 import { composeKeeper } from './continuation.ts';
@@ -179,6 +181,7 @@ export async function composeActivities(
   const isHeld = async (uid: string) => (await fence.isTaken(uid)) || (await records.load(uid))?.work?.movedOn !== undefined;
   const recorded = (record: ClusterRecord) => mirrors.recorded(record).then(() => keeper.recorded(record));
   const ofPlans = createPlanActivities(services);
+  const uptime = trackUptime({ now, ping: () => Promise.all([client.workflowService.getSystemInfo({}), store.get(IDENTITY_KEY)]) });
   const serving = { ...services, toolsOf: serverTools };
   const ofInventory = createInventoryActivities({ ...hosts, forgetNode, box, now });
   const { planClusterRelease, ...ofRelease } = createClusterReleaseActivities({ ...services, ...hosts });
@@ -200,6 +203,7 @@ export async function composeActivities(
       sendPage: (workflowId, ...page) => client.workflow.getHandle(workflowId).signal(pageSignal, ...page),
     }),
     ...createRiskActivities(serving),
+    ...createUptimeActivities({ uptime, now }),
     ...createBackupScheduleActivities(services),
     ...createPatchScheduleActivities(services),
     ...createRequestActivities({
@@ -270,6 +274,7 @@ export async function composeActivities(
     listHosts: () => hosts.inventory.list(),
     listPools: () => hosts.inventory.pools.list(),
     ledger,
+    uptime,
     now,
   });
   const host = {
@@ -325,7 +330,7 @@ export async function composeActivities(
     control: {
       ...local,
       ...routed,
-      ...createFleetActivities({ ...services, store, routed, findResting: (name) => findResting(client, name) }),
+      ...createFleetActivities({ ...services, store, routed, uptime, findResting: (name) => findResting(client, name) }),
     },
     host,
     keeper,
@@ -373,6 +378,7 @@ export async function composeActivities(
     },
     close: async () => {
       prober.close();
+      uptime.close();
       mirrors.close();
       await autoscaler.close();
       await provider.close();

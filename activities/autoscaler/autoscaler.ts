@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { KubeConfig } from '@kubernetes/client-node';
-import { decideAutoscaling } from '../../domain/autoscaler/decide/decide-autoscaling.ts';
+import { decideAutoscaling, watchedOnly } from '../../domain/autoscaler/decide/decide-autoscaling.ts';
 import { groupsOfCluster } from '../../domain/autoscaler/read/groups-of-cluster.ts';
 import type { AutoscalerInput } from '../../domain/autoscaler/input.ts';
 import { inputOf } from '../../domain/autoscaler/read/input-of.ts';
@@ -17,6 +17,7 @@ import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
+import type { Uptime } from '../watch/uptime.ts';
 import { ClusterObjects } from './cluster-objects.ts';
 import { NotScaledError } from './errors.ts';
 import type { AutoscalerLedger } from './ledger.ts';
@@ -74,6 +75,7 @@ export function createAutoscaler(deps: {
   readonly ledger: Pick<AutoscalerLedger, 'add'>;
   /** Starts the workflow that carries out a stored decision. Each cluster has at most one at a time. */
   readonly carryOut: (cluster: ClusterIdentity, decided: LedgerEntry) => Promise<void>;
+  readonly uptime: Pick<Uptime, 'since'>;
   readonly now: () => number;
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
 }): Autoscaler {
@@ -122,7 +124,7 @@ export function createAutoscaler(deps: {
     const hosts = isOnHosts ? await deps.listHosts() : [];
     const now = deps.now();
     const seed = Math.trunc(now / 1000).toString(36);
-    return inputOf(state, { objects, hosts, pools, memory, now, seed, architecture });
+    return watchedOnly(inputOf(state, { objects, hosts, pools, memory, now, seed, architecture }), deps.uptime.since());
   };
 
   /**
@@ -142,7 +144,11 @@ export function createAutoscaler(deps: {
   const decide = async (cluster: ClusterIdentity, own: Followed): Promise<number> => {
     const { uid } = cluster;
     const state = await findState(cluster, own);
-    if (state === undefined || state.identity.uid !== uid || !own.objects.isComplete) return pollMs * 10;
+    if (state === undefined || state.identity.uid !== uid || !own.objects.isComplete) {
+      // A Node may be needed while the autoscaler cannot see it.
+      own.memory = { ...own.memory, unneededSince: {} };
+      return pollMs * 10;
+    }
     const input = await take(state, own);
     const decision = decideAutoscaling(input);
     const changes = requestChanges(decision, input.nodeGroups);

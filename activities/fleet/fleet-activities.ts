@@ -3,10 +3,10 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { compareManifest, type Comparison, whyUnfinished } from '../../domain/fleet/fleet-plan.ts';
 import { type FleetState, membersOf } from '../../domain/fleet/fleet-state.ts';
-import { judgeHealth, judgeState, type Verdict } from '../../domain/fleet/judge-member.ts';
-import type { MemberReport } from '../../domain/fleet/record-progress.ts';
+import { judgeHealth, judgeState, unmanaged, type Verdict } from '../../domain/fleet/judge-member.ts';
+import type { Uptime } from '../watch/uptime.ts';
 import { operationKind } from '../../domain/state/operation-kinds.ts';
-import { createMemberWatch, type WatchRequest } from './watch-members.ts';
+import { createMemberWatch, type WatchRequest, type WatchResult } from './watch-members.ts';
 import type { createObserveActivities } from '../watch/observe-activities.ts';
 import type { createPlanActivities } from '../watch/plan-activities.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
@@ -22,6 +22,7 @@ import { viewFleet } from '../../domain/fleet/view-fleet.ts';
 
 type Deps = Pick<Services, 'records' | 'clusters' | 'now'> & {
   readonly store: Store;
+  readonly uptime: Uptime;
   readonly findResting: (name: string) => Promise<RestingCluster | undefined>;
   /** Activities that run on each cluster's provider host. */
   readonly routed: Pick<ReturnType<typeof createPlanActivities>, 'previewManifest' | 'observePlanFacts'> &
@@ -30,12 +31,14 @@ type Deps = Pick<Services, 'records' | 'clusters' | 'now'> & {
 
 const PREFIX = 'fleets/';
 const keyOf = (fleet: string): string => `${PREFIX}${fleet}.json`;
+const watchedKeyOf = (fleet: string): string => `fleets-watched/${fleet}.json`;
+const watchedSchema = z.object({ schemaVersion: z.literal(1), at: z.number() });
 
 const envelope = z.looseObject({ schemaVersion: z.literal(1), version: z.int(), waves: z.array(z.unknown()) });
 const fleetSchema = z.custom<FleetState>((value) => envelope.safeParse(value).success);
 
 /** Activities of a fleet: they compare its manifests with the clusters, watch the clusters, and keep its state in the store. */
-export function createFleetActivities({ store, records, clusters, findResting, routed, now }: Deps) {
+export function createFleetActivities({ store, records, clusters, findResting, routed, uptime, now }: Deps) {
   /** Reads a resting cluster from the store, because a query may make a worker replay the cluster's history. */
   const readResting = async (name: string) => {
     const resting = await findResting(name);
@@ -52,6 +55,7 @@ export function createFleetActivities({ store, records, clusters, findResting, r
 
   const judge = async (name: string, since: number, specification?: string): Promise<Verdict> => {
     const state = await clusters.find(name);
+    if (state === undefined && (await records.findByName(name)) !== undefined) return unmanaged;
     const verdict = judgeState(state, since, specification);
     if (verdict !== undefined || state?.allocation === undefined) return verdict ?? { action: 'changing', reasons: [] };
     const { identity, allocation, machines, desired } = state;
@@ -59,7 +63,7 @@ export function createFleetActivities({ store, records, clusters, findResting, r
       routed.observeCluster({ cluster: { identity, allocation } }),
       desired.checks && routed.observePlanFacts({ cluster: identity, allocation, machines, checks: desired.checks }),
     ]);
-    return judgeHealth(state, observation, facts?.checks ?? []);
+    return judgeHealth(state, observation, facts?.checks ?? [], now());
   };
 
   const seemsHealthy = async (name: string, since: number, specification?: string): Promise<boolean> => {
@@ -71,7 +75,16 @@ export function createFleetActivities({ store, records, clusters, findResting, r
     );
   };
 
-  const watch = createMemberWatch({ judge, seemsHealthy, now });
+  const watch = createMemberWatch({
+    judge,
+    seemsHealthy,
+    lastWatched: {
+      load: async (fleet) => (await readJson(store, watchedKeyOf(fleet), watchedSchema))?.at,
+      save: (fleet, at) => store.put(watchedKeyOf(fleet), encodeJson({ schemaVersion: 1, at })),
+    },
+    uptime,
+    now,
+  });
 
   return {
     /** Compares manifests with their clusters, without asking the clusters' API servers. */
@@ -91,8 +104,13 @@ export function createFleetActivities({ store, records, clusters, findResting, r
       });
     },
 
-    async watchMembers(request: WatchRequest): Promise<readonly MemberReport[]> {
+    async watchMembers(request: WatchRequest): Promise<WatchResult> {
       return watch(request, cancellationSignal());
+    },
+
+    /** True if the store has a cluster of this name, whether or not a workflow manages it at the moment. */
+    async isClusterStored({ name }: { readonly name: string }): Promise<boolean> {
+      return (await records.findByName(name)) !== undefined;
     },
 
     /** Returns the state of a fleet. If there is no such fleet, returns the names of those that exist. */

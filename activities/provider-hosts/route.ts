@@ -19,6 +19,7 @@ import type { Services } from '../runtime/services.ts';
 import type { createSupportActivities } from '../support/support-activities.ts';
 import { HostAwayError, type RunOnHost } from '../temporal/run-on-host.ts';
 import type { createRiskActivities } from '../watch/risk-activities.ts';
+import type { createUptimeActivities } from '../watch/uptime.ts';
 import type { createLookActivities } from '../backup-server/look-activities.ts';
 import type { createContinuationActivities } from '../continuation/continuation-activities.ts';
 
@@ -30,6 +31,7 @@ type Activities = Pick<
   Pick<ReturnType<typeof createRecoverOntoActivities>, 'checkSource'> &
   ReturnType<typeof createPreviewActivities> &
   ReturnType<typeof createRiskActivities> &
+  ReturnType<typeof createUptimeActivities> &
   ReturnType<typeof createLookActivities> &
   ReturnType<typeof createObserveActivities> &
   ReturnType<typeof createAdoptActivities> &
@@ -180,6 +182,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
     previewReleases: async (request) =>
       on(request.scope && (await hostAt(request.scope.cluster, request.scope.allocation)), 'previewReleases', request),
     findNodeDrift: async (request) => on(await hostAt(request.cluster, request.allocation), 'findNodeDrift', request),
+    findWatchedTime: async (request) => on(await hostAt(request.cluster, request.allocation), 'findWatchedTime', request),
     findRisks: async (request) => on(await hostAt(request.cluster, request.allocation), 'findRisks', request),
     checkEncryptionChange: async (request) => on(await hostAt(request.cluster, request.allocation), 'checkEncryptionChange', request),
     observeCluster: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'observeCluster', request),

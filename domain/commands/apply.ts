@@ -41,7 +41,7 @@ export type ApplyRequest = Caller & {
    * change that is sent days later.
    */
   readonly seenSpecification?: string;
-  /** When a change that is sent later was asked for (epoch milliseconds). `force` overwrites nothing that a command has set since. */
+  /** When a change that is sent later was asked for (epoch milliseconds). It overwrites no later apply, and `force` nothing that a command has set since. */
   readonly askedAt?: number;
   /** True if no person is behind this apply. It then continues no stopped operation. */
   readonly keepsStopped?: true;
@@ -87,11 +87,17 @@ function decideApply(state: ClusterState | undefined, request: ApplyRequest, now
     const { id, phase } = kept[0];
     return accept(state, 'attached', { operation: id, message: `operation ${id} stays ${phase}` });
   }
+  const { appliedAt = 0 } = state;
+  // A fleet that continues from the store sends its change again, although the cluster may have accepted it and been scaled since.
+  const isRepeated = askedAt === appliedAt && request.keepsStopped === true;
+  if (isRepeated && specificationHash(desired) === specificationHash(state.desired)) {
+    return accept(state, 'attached', { message: `cluster ${state.identity.name} has accepted this change already` });
+  }
   if (changes.length === 0) return applySame(state, request, now);
   // A changed manifest may be the remedy for a Blocked operation, but it would also continue what a person has cancelled.
   const cancelled = kept.find(({ phase }) => phase === 'Cancelled');
   if (cancelled !== undefined) return refuse('Conflict', `operation ${cancelled.id} was cancelled, and this change would continue it`);
-  if (!hasSpecification(state.desired, request.seenSpecification)) {
+  if (isRepeated || appliedAt > askedAt || !hasSpecification(state.desired, request.seenSpecification)) {
     return refuse('Conflict', 'the cluster was changed after the plan was made; apply again');
   }
   const unreachable = mayReach(state, changes, desired);
@@ -108,15 +114,17 @@ function decideApply(state: ClusterState | undefined, request: ApplyRequest, now
   if (conflict !== undefined) return conflict;
   const reasons = [...changes.map(describeChange), ...(versions.action === 'chain' ? versions.reasons : [])];
   const start = { ...operationFor(request, reasons, now), ...defined({ plan }) };
-  return accept(withOverrides(withoutTakenOver(changeDesired(state, { verb: 'apply', desired }, start)), merged), 'started', { reasons });
+  const changed = withOverrides(withoutTakenOver(changeDesired(state, { verb: 'apply', desired }, start)), merged);
+  return accept({ ...changed, appliedAt: request.askedAt ?? now }, 'started', { reasons });
 }
 
-function create({ desired: manifest, placement, actor, reason, onFailure }: ApplyRequest, now: number): Decision {
+function create({ desired: manifest, placement, actor, reason, onFailure, askedAt }: ApplyRequest, now: number): Decision {
   const desired = settleSafeguards(manifest);
   const wrong = checkEncryption(desired);
   if (wrong !== undefined) return refuse('Invalid', wrong);
   const start = { verb: 'create', actor, onFailure, now, ...defined({ reason }) } as const;
-  return accept(startOperation(newCluster({ placement, desired, now }), start), 'started', { reasons: ['no such cluster exists'] });
+  const created = { ...newCluster({ placement, desired, now }), appliedAt: askedAt ?? now };
+  return accept(startOperation(created, start), 'started', { reasons: ['no such cluster exists'] });
 }
 
 function withOverrides({ overrides: _before, ...state }: ClusterState, { overrides }: Pick<MergedApply, 'overrides'>): ClusterState {
@@ -145,7 +153,7 @@ function applySame(state: ClusterState, request: ApplyRequest, now: number): Dec
       return refuse('Conflict', `operation ${id} was undone; apply again in a moment`);
     case 'Superseded':
     case 'Succeeded':
-      return accept(takeOverFields(state, request.desired), 'unchanged', {
+      return accept(takeOverFields(state, request, now), 'unchanged', {
         reasons: ['the cluster matches the manifest'],
         message: `cluster ${state.identity.name} is unchanged: it matches the manifest (revision ${state.revision})`,
       });
@@ -153,11 +161,11 @@ function applySame(state: ClusterState, request: ApplyRequest, now: number): Dec
 }
 
 /** Forgets that a command such as `scale` has overridden a field, once the applied manifest has the same value. */
-function takeOverFields(state: ClusterState, manifest: DesiredCluster): ClusterState {
+function takeOverFields(state: ClusterState, { desired: manifest, askedAt }: ApplyRequest, now: number): ClusterState {
   const { overrides } = state;
   if (overrides === undefined) return state;
   const merged = mergeApply({ current: state.desired, overrides, manifest });
-  return merged.overrides.length === overrides.length ? state : bump(withOverrides(state, merged));
+  return merged.overrides.length === overrides.length ? state : bump({ ...withOverrides(state, merged), appliedAt: askedAt ?? now });
 }
 
 /**

@@ -29,6 +29,8 @@ export type FleetStep = { readonly reasons: readonly string[] } & (
 export function decideFleet(state: FleetState): FleetStep {
   const wave = currentWave(state);
   if (wave === undefined) return { action: 'finish', reasons: ['all waves are done'] };
+  const sending = membersOf(state).filter(({ isSending }) => isSending === true);
+  if (sending.length > 0) return { action: 'begin', members: sending, reasons: [`it is the turn of wave ${wave.name}`] };
   const changing = membersOf(state).filter(({ phase }) => phase === 'Changing');
   const { hold } = state;
   const running = changing.filter(({ operation, hasStopped }) => operation !== undefined && hasStopped !== true);

@@ -33,7 +33,7 @@ function apply(before: FleetState | undefined, { fleet, members, ...options }: A
   }
   const merged = new Map(members.map((member) => [member.identity.name, mergeMember(old.get(member.identity.name), member, now)]));
   const waves = fleet.waves.map(({ clusters, ...wave }) => ({ ...wave, members: clusters.flatMap((name) => merged.get(name) ?? []) }));
-  const { history = [], version = 0, hold, since = now, told } = before ?? {};
+  const { history = [], version = 0, hold, since = now, told, watchedSince } = before ?? {};
   const isRepeated = isBusy && members.every((member) => hasSameManifest(old.get(member.identity.name), member));
   const state: FleetState = {
     schemaVersion: 1,
@@ -41,7 +41,7 @@ function apply(before: FleetState | undefined, { fleet, members, ...options }: A
     options: { ...(isRepeated && defined({ outsideWindow: before.options.outsideWindow })), ...options, askedAt: now },
     waves: reopen(withDropped(waves, before?.waves ?? []), now),
     since: before !== undefined && isBusy && !hasFailed(before) ? since : now,
-    ...defined({ hold, told }),
+    ...defined({ hold, told, watchedSince }),
     history,
     version,
   };
@@ -105,7 +105,7 @@ function resume(state: FleetState, person: Person, now: number): FleetDecision {
     if (newestChange(member) !== undefined && (hasStopped === true || isUnsent)) {
       return inPhase({ ...others, goesFirst: true, mayResume: true }, 'Pending', now);
     }
-    return phase === 'Failed' || phase === 'Healthy' ? inPhase(others, 'Checking', now) : member;
+    return phase === 'Failed' || phase === 'Healthy' || phase === 'Checking' ? inPhase(others, 'Checking', now) : member;
   });
   return said(resumed, 'resumed', person, now);
 }

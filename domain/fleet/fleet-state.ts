@@ -58,6 +58,8 @@ export type Member = MemberProgress & {
   readonly hasStopped?: true;
   /** True if a person has resumed the fleet since, which allows it to continue that operation. */
   readonly mayResume?: true;
+  /** True while the change is on its way. A fleet that continues from such a state sends it again, to learn its operation. */
+  readonly isSending?: true;
 };
 
 export type FleetWave = Omit<Wave, 'clusters'> & { readonly members: readonly Member[] };
@@ -80,13 +82,15 @@ export type FleetState = {
   readonly waves: readonly FleetWave[];
   /** When the fleet was last applied or resumed, or a wave was done. Earlier remediations do not stop it. */
   readonly since: number;
+  /** When the last gap in watching the clusters ended. */
+  readonly watchedSince?: number;
   /** A person's pause or cancel. It outlasts every apply, and ends only by `resume`. */
   readonly hold?: Pick<Caller, 'actor' | 'reason'> & { readonly phase: 'Paused' | 'Cancelled'; readonly at: number };
   /** The notice that was sent about the current stop or wait for approval. */
   readonly told?: string;
   /** The newest events, oldest first. */
   readonly history: readonly FleetEvent[];
-  /** Increases with each change that the store must have. Progress of single clusters does not count: it can be observed again. */
+  /** Increases with each change that the store must have. Progress that can be observed again does not count. */
   readonly version: number;
 };
 

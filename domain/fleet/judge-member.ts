@@ -7,14 +7,19 @@ import { followsSpecification, operationKind } from '../state/operation-kinds.ts
 import { autoscaler, isStopped, type Operation } from '../state/operation.ts';
 import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
 import { describePause } from '../state/pause-cluster.ts';
+import { isRemediationAhead } from '../remediation/decide-remediation.ts';
 import { clusterConditions } from '../status/cluster-conditions.ts';
 import type { MemberProgress } from './fleet-state.ts';
 import { hasSpecification } from '../commands/apply.ts';
 
-/** What one look at a cluster means for its fleet. `hasStopped`: the failure is an operation that has stopped. */
+/**
+ * What one look at a cluster means for its fleet. `hasStopped`: the failure is an operation that has stopped. `isInDoubt`: a
+ * remediation follows unless a health signal ends in time. `isUnseen`: the look has failed.
+ */
 export type Verdict = { readonly reasons: readonly string[] } & (
-  | { readonly action: 'changing' | 'healthy' }
-  | { readonly action: 'unhealthy'; readonly patienceMs: number }
+  | { readonly action: 'changing' }
+  | { readonly action: 'healthy'; readonly isInDoubt?: true }
+  | { readonly action: 'unhealthy'; readonly patienceMs: number; readonly isUnseen?: true }
   | { readonly action: 'failed'; readonly hasStopped?: true; readonly needsApply?: true }
 );
 
@@ -68,11 +73,14 @@ function describeStopped({ id, phase, cancelled, evidence }: Operation): string 
 
 /** Judges a cluster that could not be looked at, for example because its provider host is away. */
 export function judgeUnseen(reason: string): Verdict {
-  return { action: 'unhealthy', reasons: [`it cannot be read: ${reason}`], patienceMs: availableWithinMs };
+  return { action: 'unhealthy', reasons: [`it cannot be read: ${reason}`], patienceMs: availableWithinMs, isUnseen: true };
 }
 
+/** The verdict for a cluster that the store has, but no workflow manages at the moment. */
+export const unmanaged: Verdict = { action: 'changing', reasons: ['it has no workflow until a worker continues it from the store'] };
+
 /** Judges whether a cluster is available and passes its ClusterChecks. */
-export function judgeHealth(state: ClusterState, observation: ClusterObservation, checks: readonly CheckResult[]): Verdict {
+export function judgeHealth(state: ClusterState, observation: ClusterObservation, checks: readonly CheckResult[], now: number): Verdict {
   const { conditions, controlPlane, machineDeployments } = clusterConditions(withoutGrowth(state), observation);
   const failing = checks.filter(({ problems }) => problems.length > 0);
   const ofOwners = [controlPlane, ...machineDeployments].flatMap(({ name, conditions: own }) =>
@@ -82,7 +90,7 @@ export function judgeHealth(state: ClusterState, observation: ClusterObservation
     ...(ofOwners.length > 0 ? ofOwners : failingReasons(conditions.slice(0, 1))),
     ...failing.map(({ name, problems }) => `ClusterCheck ${name}: ${problems.join('; ')}`),
   ];
-  if (reasons.length === 0) return { action: 'healthy', reasons };
+  if (reasons.length === 0) return { action: 'healthy', reasons, ...(isRemediationAhead(state, now) && { isInDoubt: true }) };
   const timeouts = (state.desired.checks ?? []).filter(({ name }) => failing.some((check) => check.name === name));
   const patienceMs = timeouts.length === 0 ? availableWithinMs : Math.max(...timeouts.map(({ timeoutMs }) => timeoutMs));
   return { action: 'unhealthy', reasons, patienceMs };
@@ -100,13 +108,18 @@ function withoutGrowth(state: ClusterState): ClusterState {
   return { ...state, desired: { ...state.desired, machineDeployments } };
 }
 
-/** Returns a cluster's progress after a look at it. Undefined: nothing is new. */
-export function progressAfter(before: MemberProgress, verdict: Verdict, now: number): MemberProgress | undefined {
+/**
+ * Returns a cluster's progress after a look at it. Undefined: nothing is new.
+ * @param watchedSince end of the last gap in watching. A cluster gets time after it, because it may have slept on the same computer.
+ */
+export function progressAfter(before: MemberProgress, verdict: Verdict, now: number, watchedSince = -Infinity): MemberProgress | undefined {
   const { reasons } = verdict;
   if (verdict.action === 'unhealthy') {
     const { deadline } = before;
-    if (deadline !== undefined) return now < deadline ? undefined : { phase: 'Failed', since: now, reasons };
-    return { phase: 'Checking', since: now, reasons, deadline: now + (before.phase === 'Healthy' ? confirmedAfterMs : verdict.patienceMs) };
+    if (deadline !== undefined)
+      return now < Math.max(deadline, watchedSince + availableWithinMs) ? undefined : { phase: 'Failed', since: now, reasons };
+    const patienceMs = before.phase === 'Healthy' && verdict.isUnseen !== true ? confirmedAfterMs : verdict.patienceMs;
+    return { phase: 'Checking', since: now, reasons, deadline: now + patienceMs };
   }
   const phase = ({ changing: 'Changing', healthy: 'Healthy', failed: 'Failed' } as const)[verdict.action];
   if (phase !== before.phase) return { phase, since: now, reasons };

@@ -12,7 +12,7 @@ export type AppliedMember = Pick<Member, 'manifest' | 'specification'> & {
 export function mergeMember(before: Member | undefined, applied: AppliedMember, now: number): Member {
   const fresh: Member = { ...applied, phase: applied.change === undefined ? 'Done' : 'Pending', since: now, reasons: [] };
   if (before === undefined || before.phase === 'Done') return fresh;
-  const { isOvertaken: _overtaken, isDropped: _dropped, needsApply: _needed, ...old } = before;
+  const { isOvertaken: _overtaken, isDropped: _dropped, needsApply: _needed, isSending: _sending, ...old } = before;
   const isSame = hasSameManifest(before, applied);
   const { change, ...seen } = applied;
   if (change !== undefined && (change.isIdle !== true || old.phase === 'Pending')) {
@@ -25,8 +25,8 @@ export function mergeMember(before: Member | undefined, applied: AppliedMember, 
 }
 
 function withChange(old: Member, fresh: Member, isSame: boolean): Member {
-  const { phase, since, reasons, operation, hasStopped, isApproved, goesFirst, mayResume } = old;
-  const member = { ...fresh, ...defined({ hasStopped, goesFirst }), ...(isSame && defined({ isApproved, mayResume })) };
+  const { phase, since, reasons, operation, hasStopped, isApproved, goesFirst, mayResume, isSending } = old;
+  const member = { ...fresh, ...defined({ hasStopped, goesFirst }), ...(isSame && defined({ isApproved, mayResume, isSending })) };
   if (phase === 'Failed') return isSame ? { ...member, phase, since, reasons } : { ...member, goesFirst: true };
   if (phase !== 'Changing') return member;
   // If the same change was sent already, the apply has compared the cluster just before.

@@ -1,4 +1,5 @@
 import { defined } from '../../api/defined.ts';
+import { lookedAgainMs } from '../health/watched-time.ts';
 import type { Notice } from '../state/notice.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import {
@@ -15,6 +16,7 @@ import {
   inPhase,
   isDue,
   newestChange,
+  soakEnd,
 } from './fleet-state.ts';
 import { nextForFleet } from './view-fleet.ts';
 
@@ -25,13 +27,36 @@ export type MemberReport = MemberProgress &
 export function recordReport(state: FleetState, { name, ...report }: MemberReport): FleetState {
   const before = membersOf(state).find(({ identity }) => identity.name === name);
   if (before === undefined) return state;
-  const { deadline: _deadline, mayResume: _used, hasStopped, isOvertaken, ...kept } = before;
+  const { deadline: _deadline, mayResume, isSending: _sent, hasStopped, isOvertaken, ...kept } = before;
   const reported = { ...kept, ...(report.phase === 'Changing' && before.phase === 'Changing' && defined({ hasStopped })), ...report };
   const after = isOvertaken === true && report.operation === undefined ? stillDue(reported) : reported;
   const recorded = mapMembers(state, (member) => (member === before ? after : member));
   const message = describeNews(before, after);
   const told = message === undefined ? recorded : withEvent(recorded, { at: report.since, message: `cluster ${name} ${message}` });
-  return after.phase === 'Failed' ? toBeSaved(told) : told;
+  const wave = currentWave(told);
+  const beginsSoak = after.phase === 'Healthy' && wave !== undefined && wave.soakMs > 0 && soakEnd(wave) !== undefined;
+  // No later look could find out when a soak began or broke off, or that a person's resume was used.
+  return after.phase === 'Failed' || before.phase === 'Healthy' || beginsSoak || mayResume === true ? toBeSaved(told) : told;
+}
+
+export function recordSending(state: FleetState, members: readonly Member[]): FleetState {
+  const names = new Set(members.map(({ identity }) => identity.name));
+  return mapMembers(state, (member) => (names.has(member.identity.name) ? { ...member, isSending: true } : member));
+}
+
+/**
+ * Takes the time from `from` to now, in which the clusters were not watched, out of soaks and deadlines. What is left of a soak lasts until
+ * the health watch has looked again.
+ */
+export function recordGap(state: FleetState, from: number, now: number): FleetState {
+  const shifted = mapMembers({ ...state, watchedSince: now }, (member, { soakMs }) => {
+    const { phase, since, deadline } = member;
+    const gapMs = now - Math.max(from, since);
+    if (phase === 'Healthy') return { ...member, since: Math.max(since + gapMs, now - Math.max(0, soakMs - lookedAgainMs)) };
+    return deadline === undefined ? member : { ...member, deadline: deadline + gapMs };
+  });
+  const message = `Slipway did not watch the clusters for ${Math.round((now - from) / 1000)} s, which do not count`;
+  return toBeSaved(withEvent(shifted, { at: now, message }));
 }
 
 /**
@@ -43,12 +68,14 @@ export function recordSent(state: FleetState, hash: string, report: MemberReport
   const member = membersOf(state).find(({ identity }) => identity.name === name);
   const change = member && newestChange(member);
   if (change?.hash === hash) return recordReport(state, report);
-  if (member === undefined || operation === undefined) return state;
+  if (member === undefined) return state;
+  const { isSending: _sent, ...rest } = member;
+  if (operation === undefined) return mapMembers(state, (each) => (each === member ? rest : each));
   const due = change && {
     change: { ...change, ...defined({ seenSpecification: specification }) },
     isOvertaken: true as const,
   };
-  return mapMembers(state, (each) => (each === member ? inPhase({ ...member, ...due, operation }, 'Changing', since) : each));
+  return mapMembers(state, (each) => (each === member ? inPhase({ ...rest, ...due, operation }, 'Changing', since) : each));
 }
 
 /** Keeps the unsent change of a cluster whose earlier operation has news. */

@@ -8,6 +8,7 @@ import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOf } from '../state/owner.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { remediationOf, runningRemediation, type Remediation } from '../state/remediation.ts';
+import { lookedAgainMs } from '../health/watched-time.ts';
 import { findHold, type Hold } from './find-hold.ts';
 import { lateStarts } from './late-starts.ts';
 import { alertExpiries } from '../signals/alerts.ts';
@@ -51,7 +52,8 @@ export function decideRemediation(
   const found = signalsOf(state).flatMap((signal): readonly Due[] => {
     const rule = signal.machine === machine.name ? rules.get(signal.signal) : undefined;
     if (rule === undefined || rule.rung === 'ignore') return [];
-    const due = { signal, rung: rule.rung, dueAt: Math.max(signal.since, workEndedAt) + rule.afterSeconds * 1000 };
+    const { since, confirmedAt } = countFrom(signal, state);
+    const due = { signal, since, rung: rule.rung, dueAt: Math.max(confirmedAt, Math.max(since, workEndedAt) + rule.afterSeconds * 1000) };
     return [rule.rung === 'restart' && restart !== undefined ? afterRestart(due, restart, machine) : due];
   });
   if (found.length === 0) return { action: 'none', reasons: ['no signal shows that the Machine is unhealthy'] };
@@ -83,8 +85,29 @@ export function decideRemediation(
   return isOffAgain ? { action: 'restart', signal, reasons } : { action: 'wait', ...hold };
 }
 
-/** The remediation action that a health signal calls for, and its earliest start. `restart` is the Machine's last restart. */
-type Due = { readonly signal: SeenSignal; readonly rung: RemediationAction; readonly dueAt: number; readonly restart?: Restart };
+/** Time in which Alertmanager sends again what it could not deliver, such as the end of an alert. */
+const resentMs = 2 * 60_000;
+
+/**
+ * Returns from when a signal's delay counts, and when the signal can be trusted. A signal from before a gap in watching may have ended
+ * since, so its delay restarts, and its source gets time to withdraw it.
+ */
+function countFrom({ since, heardAt }: SeenSignal, { watchedSince = 0 }: ClusterState) {
+  if ((heardAt ?? since) >= watchedSince) return { since, confirmedAt: since };
+  return { since: watchedSince, confirmedAt: watchedSince + (heardAt === undefined ? lookedAgainMs : resentMs) };
+}
+
+/**
+ * The remediation action that a health signal calls for, and its earliest start. `since` is when its delay began, and `restart` is the
+ * Machine's last restart.
+ */
+type Due = {
+  readonly signal: SeenSignal;
+  readonly since: number;
+  readonly rung: RemediationAction;
+  readonly dueAt: number;
+  readonly restart?: Restart;
+};
 type Restart = Remediation['tried'][number];
 
 /**
@@ -94,7 +117,7 @@ type Restart = Remediation['tried'][number];
 function afterRestart(due: Due, restart: Restart, { infrastructure }: Machine): Due {
   const mayReturn = restart.notHelped === undefined && isOfNode(due.signal.signal);
   const { bootMs: patienceMs = mayReturn ? surelyMs : 0 } = abilitiesOf(infrastructure);
-  return { ...due, rung: 'reprovision', restart, dueAt: Math.max(due.dueAt, due.signal.since + patienceMs) };
+  return { ...due, rung: 'reprovision', restart, dueAt: Math.max(due.dueAt, due.since + patienceMs) };
 }
 
 /** Decides whether to replace a Machine whose Node has not appeared within nodeStartupTimeout. */
@@ -158,15 +181,21 @@ export function nextRemediation(state: ClusterState, now: number): number | unde
 }
 
 function holdEnds(state: ClusterState, now: number): readonly number[] {
+  return decideAll(state, lateStarts(state), now).flatMap((decision) => (decision.action === 'wait' ? (decision.until ?? []) : []));
+}
+
+/** True if a Machine has a health signal that leads to a remediation unless it ends in time. */
+export function isRemediationAhead(state: ClusterState, now: number): boolean {
+  return decideAll(state, [], now).some((decision) =>
+    decision.action === 'wait' ? decision.until !== undefined : decision.action !== 'none',
+  );
+}
+
+function decideAll(state: ClusterState, late: readonly SeenSignal[], now: number): readonly RemediationDecision[] {
   const names = machinesToRemediate(state);
-  const late = lateStarts(state);
   if ((names.size === 0 && late.length === 0) || !mayRemediate(state)) return [];
   const waiting = state.machines.filter((machine) => names.has(machine.name) && isStaying(machine));
-  const decisions = [
-    ...waiting.map((machine) => decideRemediation(state, machine, now)),
-    ...late.map((each) => decideLateStart(state, each, now)),
-  ];
-  return decisions.flatMap((decision) => (decision.action === 'wait' ? (decision.until ?? []) : []));
+  return [...waiting.map((machine) => decideRemediation(state, machine, now)), ...late.map((each) => decideLateStart(state, each, now))];
 }
 
 /**

@@ -10,9 +10,10 @@ import { bootstraps } from '../steps/step-kinds.ts';
 
 /**
  * Returns the Machines that have no Node yet, each with the deadline from its MachineHealthCheck's nodeStartupTimeout. The timeout runs
- * from the start of the join, so time in the queue does not count, and restarts if the Machine has to be recreated.
+ * from the start of the join, so time in the queue does not count, and restarts if the Machine has to be recreated, or after a gap
+ * in watching.
  */
-export function lateStarts({ machines, desired, steps, health }: ClusterState): readonly SeenSignal[] {
+export function lateStarts({ machines, desired, steps, health, watchedSince = 0 }: ClusterState): readonly SeenSignal[] {
   const haveNodes = new Set((health?.nodes ?? []).map(({ machine }) => machine));
   const joinedAt = new Map(steps.flatMap((step) => (isJoin(step) ? [[step.machine, step.provisionedAt ?? step.startedAt] as const] : [])));
   return machines.flatMap((machine): readonly SeenSignal[] => {
@@ -21,7 +22,7 @@ export function lateStarts({ machines, desired, steps, health }: ClusterState): 
     const begunAt = joinedAt.get(machine.name);
     if (seconds === undefined || begunAt === undefined) return [];
     const message = `Machine ${machine.name} has no Node ${seconds} s after its join began (nodeStartupTimeoutSeconds)`;
-    return [{ machine: machine.name, signal: 'NodeStartupTimeout', message, since: begunAt + seconds * 1000 }];
+    return [{ machine: machine.name, signal: 'NodeStartupTimeout', message, since: Math.max(begunAt, watchedSince) + seconds * 1000 }];
   });
 }
 

@@ -13,6 +13,8 @@ export type SeenSignal = {
   /** Name of the liveness probe that has failed. Undefined for other signals. */
   readonly probe?: string;
   /** When the signal began, in epoch milliseconds. */ readonly since: number;
+  /** When Alertmanager last sent the alert. Undefined for other signals. */
+  readonly heardAt?: number;
 };
 
 /** Returns the Machines' health signals that match a remediation rule. Ignores Machines that are about to be removed. */

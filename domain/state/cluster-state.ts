@@ -42,6 +42,8 @@ export type ClusterState = {
   readonly desired: DesiredCluster;
   /** Fields of the specification that a command or the autoscaler has changed since the last `slipway apply`. */
   readonly overrides?: readonly FieldOverride[];
+  /** When the last apply that changed `desired` or `overrides` was asked for (epoch milliseconds). A fleet may have sent it much later. */
+  readonly appliedAt?: number;
   /** `desired` before the current operation changed it. An abort restores it. */
   readonly previous?: DesiredCluster;
   /** Overrides and backup schedule before the current operation changed them. An abort restores them. */
@@ -55,6 +57,8 @@ export type ClusterState = {
   readonly webhooksAside?: true;
   /** Problems of the control plane as the health watch last reported them. Undefined: none. */
   readonly health?: ControlPlaneHealth;
+  /** When the last gap in watching the cluster ended (epoch milliseconds). Only set if the gap has postponed a remediation. */
+  readonly watchedSince?: number;
   /** Size of etcd's largest database after the last defragmentation. */
   readonly defragmentedBytes?: number;
   /** Firing alerts about Machines, as received from Alertmanager. */

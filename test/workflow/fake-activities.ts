@@ -21,6 +21,7 @@ import { healthyFacts } from '../healthy-facts.ts';
 import { unknownObservation } from '../../domain/state/observation.ts';
 import type { KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import type { HostActivities } from '../../workflows/contracts/host-activities.ts';
+import type { createUptimeActivities } from '../../activities/watch/uptime.ts';
 import type { createRiskActivities } from '../../activities/watch/risk-activities.ts';
 
 type ControlActivities = ReturnType<typeof createRecordActivities> &
@@ -34,6 +35,7 @@ type ControlActivities = ReturnType<typeof createRecordActivities> &
   ReturnType<typeof createInventoryActivities> &
   ReturnType<typeof createNoticeActivities> &
   ReturnType<typeof createRiskActivities> &
+  ReturnType<typeof createUptimeActivities> &
   ReturnType<typeof createPlanActivities>;
 
 /** One activity call. Calls are stored in the order of their arrival. */
@@ -293,6 +295,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
     findNodeDrift: async () => [],
     previewReleases: async () => [],
     findRisks: async () => [],
+    findWatchedTime: async () => ({ since: 0, at: Date.now() }),
     checkEncryptionChange: async () => [],
     checkVariableChange: async () => ({ reasons: [], warnings: [] }),
     previewManifest: async ({ desired }) => {

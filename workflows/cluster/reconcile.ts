@@ -10,7 +10,6 @@ import type { StepPlan } from '../../domain/plan/step-plan.ts';
 import { plannedOperations } from '../../domain/state/operations-of.ts';
 import { hasLostQuorum } from '../../domain/quorum/membership.ts';
 import { correctDrift } from '../../domain/commands/correct-drift.ts';
-import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { beginDue } from '../../domain/rollout/decide-due.ts';
 import { recordWindows } from '../../domain/plan/decide-windows.ts';
 import { stepsToStop } from '../../domain/progress/steps-to-stop.ts';
@@ -19,6 +18,7 @@ import { ensureMachinesNamed } from './allocate-machines.ts';
 import { askForHosts, nameReplacements } from './allocate-while-blocked.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { ClusterRecorder } from './cluster-recorder.ts';
+import { remediateWatched } from './remediate.ts';
 import { followAgreed } from './follow-agreed.ts';
 import type { ShortSteps } from './short-steps.ts';
 import { cancelSteps } from './interrupted-steps.ts';
@@ -48,7 +48,8 @@ export async function reconcile(
   }: { readonly recorder: ClusterRecorder; readonly skips: SkipSignaller; readonly shortSteps: ShortSteps; readonly failures: Failures },
 ): Promise<StepPlan | undefined> {
   inbox.update((state) => recordWindows(beginMaintenance(state, Date.now()), Date.now()));
-  inbox.update((state) => beginDue(correctDrift(beginRemediations(state, Date.now()), Date.now()), Date.now()));
+  await remediateWatched(inbox);
+  inbox.update((state) => beginDue(correctDrift(state, Date.now()), Date.now()));
   await ifBlocked(inbox, askForHosts);
   await skips.deliver(inbox.current());
   let plan: ClusterStepPlan | undefined;

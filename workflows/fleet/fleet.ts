@@ -8,17 +8,21 @@ import {
   ParentClosePolicy,
   proxyActivities,
   setCurrentDetails,
+  sleep,
   startChild,
+  TerminatedFailure,
   workflowInfo,
 } from '@temporalio/workflow';
+import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
+import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
 import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { decideFleet, type FleetStep } from '../../domain/fleet/decide-fleet.ts';
 import { currentWave, toBeSaved, type Member } from '../../domain/fleet/fleet-state.ts';
-import { noticeToSend, passWave, recordReport, recordSent } from '../../domain/fleet/record-progress.ts';
+import { noticeToSend, passWave, recordGap, recordReport, recordSending, recordSent } from '../../domain/fleet/record-progress.ts';
 import { viewFleet } from '../../domain/fleet/view-fleet.ts';
 import { tellPeople } from '../cluster/tell-people.ts';
-import { quick } from '../contracts/activity-options.ts';
+import { persistent, quick } from '../contracts/activity-options.ts';
 import { fleetWorkflowId } from '../contracts/messages.ts';
 import { clusterNameKey } from '../contracts/search-attributes.ts';
 import { renderFleetDetails } from '../details/fleet-details.ts';
@@ -26,6 +30,11 @@ import { summaryLine } from '../details/markdown.ts';
 import { applyCluster } from '../requests/apply-cluster.ts';
 import { FleetInbox } from './fleet-inbox.ts';
 import { EarlierWaves, watch } from './watch.ts';
+
+const { isClusterStored } = proxyActivities<ReturnType<typeof createFleetActivities>>({ ...persistent, summary: 'look into the store' });
+
+/** Pause before a command is sent again to a cluster whose workflow is being replaced. */
+const againMs = 2000;
 
 /**
  * Changes the clusters of a fleet, wave after wave, and ends when all waves are done. Its state is in the store, so a later command starts
@@ -59,7 +68,9 @@ async function perform(inbox: FleetInbox, step: FleetStep, earlier: EarlierWaves
   const isCommanded = (): boolean => inbox.commands !== commands;
   switch (step.action) {
     case 'begin':
-      if (await earlier.areWell()) await Promise.all(step.members.map((member) => begin(inbox, member)));
+      if (!step.members.some(({ isSending }) => isSending) && !(await earlier.areWell())) return;
+      inbox.update((state) => recordSending(state, step.members));
+      await Promise.all(step.members.map((member) => begin(inbox, member)));
       return;
     case 'cancel':
       await Promise.all(step.members.map((member) => cancel(inbox, member)));
@@ -67,10 +78,12 @@ async function perform(inbox: FleetInbox, step: FleetStep, earlier: EarlierWaves
     case 'watch': {
       const scope = new CancellationScope();
       const seen = scope.run(() => watch(inbox.current(), step));
-      const reports = await Promise.race([seen, condition(isCommanded)]);
+      const result = await Promise.race([seen, condition(isCommanded)]);
       scope.cancel();
       // What was seen before a command is not recorded, because the command may have changed what it means.
-      if (reports === undefined || isCommanded()) return;
+      if (result === undefined || isCommanded()) return;
+      const { reports, unwatchedSince } = result;
+      if (unwatchedSince !== undefined) return inbox.update((state) => recordGap(state, unwatchedSince, Date.now()));
       inbox.update((state) => (reports.length === 0 ? passWave(state, Date.now()) : reports.reduce(recordReport, state)));
       return;
     }
@@ -95,9 +108,18 @@ async function begin(inbox: FleetInbox, { identity: { name }, change, mayResume 
   }).then(
     ({ operationId, specification }) =>
       ({ phase: 'Changing', operation: operationId, reasons: [], ...defined({ specification }) }) as const,
-    (error: unknown) => ({ phase: 'Failed', reasons: [reasonOf(error)], needsApply: true }) as const,
+    async (error: unknown) =>
+      (await isInterrupted(error, name)) ? undefined : ({ phase: 'Failed', reasons: [reasonOf(error)], needsApply: true } as const),
   );
+  if (outcome === undefined) return sleep(againMs);
   inbox.update((now) => recordSent(now, hash, { name, since: Date.now(), ...outcome }));
+}
+
+/** True if an apply has failed only because a workflow was terminated or is being replaced, so that the fleet must send it again. */
+async function isInterrupted(error: unknown, name: string): Promise<boolean> {
+  const cause = causeOf(error);
+  if (cause instanceof WorkflowExecutionAlreadyStartedError || cause instanceof TerminatedFailure) return true;
+  return cause instanceof ApplicationFailure && cause.type === 'NotFound' && isClusterStored({ name });
 }
 
 async function cancel(inbox: FleetInbox, member: Member): Promise<void> {
@@ -106,7 +128,10 @@ async function cancel(inbox: FleetInbox, member: Member): Promise<void> {
   const { sendCommand } = proxyActivities<ReturnType<typeof createCommandActivities>>({ ...quick, summary: `cancel ${operationId}` });
   const request = { operationId, actor: (hold ?? options).actor, ...defined({ reason: hold?.reason }) };
   // The cluster refuses if the operation has just ended, which the watch then finds.
-  const refused = await sendCommand({ cluster: identity.name, command: 'cancel', request }).then(() => undefined, reasonOf);
+  const failure = await sendCommand({ cluster: identity.name, command: 'cancel', request }).then(() => undefined, causeOf);
+  const isAnswered = failure === undefined || (failure instanceof ApplicationFailure && failure.nonRetryable === true);
+  if (!isAnswered && (await isClusterStored(identity))) return sleep(againMs);
+  const refused = failure === undefined ? undefined : reasonOf(failure);
   const report = { name: identity.name, phase: 'Changing', since, reasons: refused === undefined ? reasons : [refused] } as const;
   inbox.update((state) => toBeSaved(recordReport(state, { ...report, hasStopped: true })));
 }
@@ -122,12 +147,19 @@ async function sendNotice(inbox: FleetInbox): Promise<boolean> {
     args: [input],
     parentClosePolicy: ParentClosePolicy.ABANDON,
     staticSummary: summaryLine(`tell people: ${input.notice.reasons.join('; ')}`),
+  }).catch((error: unknown) => {
+    // An earlier run of this workflow has started the same notice, and ended before the store knew that.
+    if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
   });
   return true;
 }
 
-/** Returns the message of the ApplicationFailure that has made an activity or a child workflow fail. */
+/** Returns the ApplicationFailure that has made an activity or a child workflow fail, or else the innermost cause. */
+function causeOf(error: unknown): unknown {
+  return !(error instanceof Error) || error instanceof ApplicationFailure || error.cause === undefined ? error : causeOf(error.cause);
+}
+
 function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return error instanceof ApplicationFailure || error.cause === undefined ? error.message : reasonOf(error.cause);
+  const cause = causeOf(error);
+  return cause instanceof Error ? cause.message : String(cause);
 }

@@ -1,18 +1,19 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
+import type { WatchResult } from '../../activities/fleet/watch-members.ts';
 import { defined } from '../../api/defined.ts';
 import type { FleetStep } from '../../domain/fleet/decide-fleet.ts';
 import { type FleetState, earlierMembers } from '../../domain/fleet/fleet-state.ts';
-import { recordReport, type MemberReport } from '../../domain/fleet/record-progress.ts';
+import { recordReport } from '../../domain/fleet/record-progress.ts';
 import { watching } from '../contracts/activity-options.ts';
 import { summaryLine } from '../details/markdown.ts';
 import type { FleetInbox } from './fleet-inbox.ts';
 
-/** Waits for news about clusters. Returns no report if they are all healthy at `soakEnd`. */
+/** Waits for news about clusters. */
 export function watch(
-  { since }: FleetState,
+  { name: fleet, since, watchedSince }: FleetState,
   { members, soakEnd, reasons }: Extract<FleetStep, { action: 'watch' }>,
-): Promise<readonly MemberReport[]> {
+): Promise<WatchResult> {
   const { watchMembers } = proxyActivities<ReturnType<typeof createFleetActivities>>({
     ...watching,
     summary: summaryLine(reasons.join('; ')),
@@ -30,7 +31,9 @@ export function watch(
   const specifications = Object.fromEntries(
     members.flatMap(({ identity, specification }) => (specification === undefined ? [] : [[identity.name, specification]])),
   );
-  return watchMembers({ since, healthy, others, specifications, ...defined({ soakEnd }) });
+  const isTimed = (soakEnd ?? 0) > 0 || others.some(({ deadline }) => deadline !== undefined);
+  const timed = isTimed ? { fleet, seenAt: Math.max(watchedSince ?? 0, ...members.map((member) => member.since)) } : undefined;
+  return watchMembers({ since, healthy, others, specifications, ...defined({ soakEnd, watchedSince, timed }) });
 }
 
 /** Time between two looks at the earlier waves, for each of their clusters. Without it, the looks would grow with the square of a fleet. */
@@ -51,7 +54,7 @@ export class EarlierWaves {
     const members = earlierMembers(state).map((member) => ({ ...member, phase: 'Healthy' as const }));
     const isRecent = this.#last.version === state.version && Date.now() < this.#last.at + members.length * lookEveryMs;
     if (members.length === 0 || isRecent) return true;
-    const reports = await watch(state, { action: 'watch', members, soakEnd: 0, reasons: ['the earlier waves must still be healthy'] });
+    const { reports } = await watch(state, { action: 'watch', members, soakEnd: 0, reasons: ['the earlier waves must still be healthy'] });
     if (this.#inbox.commands !== commands) return false;
     this.#inbox.update((now) => reports.reduce(recordReport, now));
     if (reports.length === 0) this.#last = { version: state.version, at: Date.now() };

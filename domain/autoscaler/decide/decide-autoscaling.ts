@@ -52,6 +52,22 @@ export function decideAutoscaling(facts: AutoscalerInput): AutoscalerDecision {
   return { giveUp, waiting: [...waiting, ...growth.waiting], staying, differences, memory, ...defined({ scaleUp, scaleDown }) };
 }
 
+/**
+ * Restarts the timers that would otherwise have run out in a gap in watching: how long Nodes are unneeded, and how long Machines may take
+ * to become Nodes.
+ */
+export function watchedOnly(input: AutoscalerInput, watchedSince: number): AutoscalerInput {
+  const { memory } = input;
+  const watched = (since: number): number => Math.max(since, watchedSince);
+  const unneededSince = Object.fromEntries(Object.entries(memory.unneededSince).map(([node, since]) => [node, watched(since)]));
+  const requests = Object.fromEntries(Object.entries(memory.requests).map(([group, { at }]) => [group, { at: watched(at) }]));
+  const nodeGroups = input.nodeGroups.map((group) => ({
+    ...group,
+    unregistered: group.unregistered.map((each) => ({ ...each, since: watched(each.since) })),
+  }));
+  return { ...input, nodeGroups, memory: { ...memory, unneededSince, requests } };
+}
+
 /** Remembers when the removal of a group's Machine has failed, which starts scaleDownDelayAfterFailure. */
 function withFailedRemovals(input: AutoscalerInput): AutoscalerInput {
   const { nodeGroups, nodes, memory } = input;

@@ -14,6 +14,7 @@ test('the autoscaler forgets a cluster that a user has only asked about, even if
     ...unused,
     connect,
     findCluster: async () => ({ ...wholeCluster(), allocation }),
+    uptime: { since: () => 0 },
     now: Date.now,
     warn: () => undefined,
   });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { cores } from '../../../../api/quantity.ts';
-import { decideAutoscaling } from '../../../../domain/autoscaler/decide/decide-autoscaling.ts';
+import { decideAutoscaling, watchedOnly } from '../../../../domain/autoscaler/decide/decide-autoscaling.ts';
 import type { PodClass } from '../../../../domain/autoscaler/pod-class.ts';
 import { app, GiB, group, input, minute, node, now, orphan, pods, size, unreadyNode } from './support/inputs.ts';
 
@@ -25,6 +25,13 @@ test('the autoscaler removes a Node whose Pods fit elsewhere once it has been un
   expect(first.scaleDown).toBeUndefined();
   expect(first.staying[0]).toEqual({ node: 'n-1', unneededSince: now, reason: { code: 'Unneeded', until: now + 10 * minute } });
   expect(decide({ memory: first.memory, now: now + 10 * minute }).scaleDown).toBeDefined();
+});
+
+test('time that the autoscaler has not watched makes no Node unneeded and no Machine late', () => {
+  expect(decideAutoscaling(watchedOnly(input(idle), now - minute)).scaleDown).toBeUndefined();
+  expect(decideAutoscaling(watchedOnly(input(idle), now - 10 * minute)).scaleDown).toBeDefined();
+  const late = input({ ...idle, nodeGroups: [group('md', { target: 3, unregistered: [{ machine: 'n-3', since: now - 60 * minute }] })] });
+  expect([0, now - minute].map((since) => decideAutoscaling(watchedOnly(late, since)).giveUp.length)).toEqual([1, 0]);
 });
 
 describe('the autoscaler keeps a Node', () => {

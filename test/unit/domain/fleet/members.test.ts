@@ -3,12 +3,12 @@ import { apply, specificationHash, type ApplyRequest } from '../../../../domain/
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { compareManifest } from '../../../../domain/fleet/fleet-plan.ts';
 import type { MemberProgress } from '../../../../domain/fleet/fleet-state.ts';
-import { judgeState, progressAfter, type Verdict } from '../../../../domain/fleet/judge-member.ts';
+import { judgeState, judgeUnseen, progressAfter, type Verdict } from '../../../../domain/fleet/judge-member.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { autoscaler, type Operation } from '../../../../domain/state/operation.ts';
 import type { Remediation } from '../../../../domain/state/remediation.ts';
 import { atRest } from '../support/at-rest.ts';
-import { desired, firstPool, now, placement, withOperations } from '../support/clusters.ts';
+import { accepted, desired, firstPool, now, placement, withOperations } from '../support/clusters.ts';
 import { actor, scaled, restarted } from '../support/commands.ts';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { mapOwners } from '../../../../domain/state/owner.ts';
@@ -58,6 +58,32 @@ test('a changed cluster gets time to become healthy, and a healthy one only the 
   };
   expect([failsAfter('Changing', 599_000), failsAfter('Changing', 600_000)]).toEqual([false, true]);
   expect([failsAfter('Healthy', 9000), failsAfter('Healthy', 10_000)]).toEqual([false, true]);
+});
+
+test('a cluster gets two minutes after a gap in watching, and when it cannot be read', () => {
+  const sick: Verdict = { action: 'unhealthy', reasons: ['a check fails'], patienceMs: 1000 };
+  const checking = { phase: 'Checking', since: 0, reasons: [], deadline: 10_000 } as const;
+  expect([119_000, 120_000].map((at) => progressAfter(checking, sick, at, 0)?.phase)).toEqual([undefined, 'Failed']);
+  expect(progressAfter({ phase: 'Healthy', since: 0, reasons: [] }, judgeUnseen('no answer'), 0)?.deadline).toBe(120_000);
+});
+
+describe("a fleet's change that is sent later", () => {
+  const byHand = (state: ClusterState, workers: number, at: number): ClusterState =>
+    accepted(apply(state, { desired: desired(1, workers), placement, actor, onFailure: 'block' }, at));
+  const seenSpecification = specificationHash(rested.desired);
+  const ofFleet = { desired: desired(1, 3), placement, actor, onFailure: 'block', keepsStopped: true, seenSpecification } as const;
+  const send = (state: ClusterState) => apply(state, { ...ofFleet, askedAt: now + 1000 }, now + 9000);
+  test.for<readonly [string, () => ClusterState, ReturnType<typeof resultOf>]>([
+    ['follows an earlier apply of other replicas', () => byHand(rested, 5, now), 'started'],
+    ['does not overwrite a later one', () => byHand(rested, 5, now + 2000), 'refused'],
+    ['nor a later one that has only taken a scale over', () => byHand(grownByScale(), 5, now + 2000), 'refused'],
+    ['is accepted again after a scale', () => scaled(accepted(send(rested)), pool, 5), 'attached'],
+  ])('%s', ([, state, result]) => expect(resultOf(send(state()))).toBe(result));
+
+  function grownByScale(): ClusterState {
+    const { overrides = [] } = scaled(rested, pool, 5);
+    return { ...atRest(desired(1, 5)), overrides };
+  }
 });
 
 describe('an apply that no person is behind', () => {

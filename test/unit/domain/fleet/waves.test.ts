@@ -4,7 +4,7 @@ import type { Wave } from '../../../../api/fleet.ts';
 import { decideFleet } from '../../../../domain/fleet/decide-fleet.ts';
 import { fleetCommands, type FleetDecision } from '../../../../domain/fleet/fleet-commands.ts';
 import { currentWave, membersOf, type FleetState, type MemberPhase } from '../../../../domain/fleet/fleet-state.ts';
-import { noticeToSend, passWave, recordReport } from '../../../../domain/fleet/record-progress.ts';
+import { noticeToSend, passWave, recordGap, recordReport, recordSending } from '../../../../domain/fleet/record-progress.ts';
 import { viewFleet } from '../../../../domain/fleet/view-fleet.ts';
 import { desired, now } from '../support/clusters.ts';
 import { actor } from '../support/commands.ts';
@@ -64,6 +64,28 @@ const second = passWave(seen(begun, 'Healthy', 'abc'), now);
 const approved = accepted(fleetCommands.approve(second, { actor, wave: 'two' }, now));
 const overtaken = applied(seen(seen(begun, 'Healthy', 'a'), 'Changing', 'c'), 'abcde', 'second');
 const withoutB = applied(failed, 'cde', 'first', 'acde');
+
+test('a gap in watching extends soaks and deadlines, and leaves a minute of the soak', () => {
+  const long = {
+    ...seen(begun, 'Healthy', 'abc'),
+    waves: seen(begun, 'Healthy', 'abc').waves.map((wave) => ({ ...wave, soakMs: 600_000 })),
+  };
+  const left = (watchedMs: number) => decideFleet(recordGap(long, now + watchedMs, now + 3_600_000));
+  expect([left(100_000), left(599_000)]).toMatchObject([{ soakEnd: now + 4_100_000 }, { soakEnd: now + 3_660_000 }]);
+  const checking = seen(begun, 'Checking', 'a', { deadline: now + 600_000 });
+  expect(membersOf(recordGap(checking, now + 100_000, now + 3_600_000))[0]?.deadline).toBe(now + 4_100_000);
+});
+
+test('the store learns when a soak begins or breaks off', () => {
+  const nearly = seen(begun, 'Healthy', 'ab');
+  const soaking = seen(nearly, 'Healthy', 'c');
+  expect([nearly, soaking, seen(soaking, 'Checking', 'a')].map(({ version }) => version - begun.version)).toEqual([0, 1, 2]);
+});
+
+test('a cancel that was saved while a change was on its way reaches its operation after a restart', () => {
+  const stored = commanded(recordSending(fresh, membersOf(fresh).slice(0, 1)), 'cancel');
+  expect([next(stored), next(seen(stored, 'Changing', 'a'))]).toEqual(['begin a', 'cancel a']);
+});
 
 describe("a fleet's next step", () => {
   test.for<readonly [string, FleetState, string]>([

@@ -7,6 +7,7 @@ import { judgeNodes } from '../../../../domain/health/judge-nodes.ts';
 import { applyReport } from '../../../../domain/progress/apply-report.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
 import { decideRemediation, nextRemediation } from '../../../../domain/remediation/decide-remediation.ts';
+import { hasBegunAction, recordWatched, type Watched } from '../../../../domain/remediation/unwatched.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { ControlPlaneHealth } from '../../../../domain/state/control-plane-health.ts';
 import type { MachinePhase } from '../../../../domain/state/machine.ts';
@@ -45,6 +46,27 @@ const goneAfter = (state: ClusterState, ms: number): readonly string[] =>
   beginRemediations(state, now + ms)
     .machines.filter(({ deletion }) => deletion !== undefined)
     .map(({ name }) => name);
+
+describe('a remediation whose delay has passed', () => {
+  const at = now + 60 * minute;
+  const notReady = { ...atRest, health: tells('Ready=False', 'w-1') };
+  const alert = { machine: 'w-1', signal: 'alert/NodeRAIDDiskFailure', id: '', message: '', since: now + minute };
+  const alerted = (heardAt: number): ClusterState => ({ ...atRest, alerts: [{ ...alert, heardAt }] });
+  test.for<readonly [string, ClusterState, Watched | undefined, waitMs: number]>([
+    ['begins if the worker has watched all the time', notReady, { since: now, at }, 0],
+    ['waits for the whole delay again after a gap', notReady, { since: at, at }, 5 * minute],
+    ['waits for two health checks after a gap, even without a delay', { ...atRest, health: absent('w-1') }, { since: at, at }, minute],
+    ['waits if the worker does not answer', notReady, undefined, 5 * minute],
+    ['waits if a gap has followed the answer', notReady, { since: now, at: at - minute }, 5 * minute],
+    ['waits for the end of an alert from before the gap', alerted(now + minute), { since: at, at }, 2 * minute],
+    ['begins for an alert that was sent after the gap', alerted(at), { since: at, at }, 0],
+  ])('%s', ([, before, watched, waitMs]) => {
+    const state = recordWatched(before, watched, at);
+    const begins = (ms: number): boolean => hasBegunAction(state, beginRemediations(state, at + ms));
+    expect([begins(0), begins(waitMs)]).toEqual([waitMs === 0, true]);
+    if (waitMs > 0) expect(nextRemediation(state, at)).toBe(at + waitMs);
+  });
+});
 
 describe('deciding on the remediation of a Machine', () => {
   test.each<readonly [string, ControlPlaneHealth | undefined, string, RegExp]>([
@@ -382,6 +404,7 @@ describe('a new Machine whose Node has not registered', () => {
 
   test.each<readonly [string, ClusterState, number, readonly string[]]>([
     ['is replaced after ten minutes if a MachineHealthCheck selects it', checked(), 10 * minute, ['w-1']],
+    ['gets its ten minutes anew after a gap in watching', { ...checked(), watchedSince: now + 20 * minute }, 29 * minute, []],
     ['is waited for during the first ten minutes', checked(), 10 * minute - 1, []],
     ["is replaced after the check's own nodeStartupTimeout", checked(60), minute, ['w-1']],
     ['is waited for without limit if nodeStartupTimeout is 0', checked(0), 100 * minute, []],

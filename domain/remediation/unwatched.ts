@@ -1,0 +1,24 @@
+import { longestGapMs } from '../health/watched-time.ts';
+import { signalsOf } from '../signals/signals.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { bump } from '../state/update-state.ts';
+import { lateStarts } from './late-starts.ts';
+
+/** A worker's answer at the time `at`: it has watched without a gap since `since`. Both are epoch milliseconds. */
+export type Watched = { readonly since: number; readonly at: number };
+
+/**
+ * Restarts the delays of the health signals that were reported before the last gap in watching. An answer that is missing or late proves
+ * nothing, because a gap may have followed it.
+ */
+export function recordWatched(state: ClusterState, watched: Watched | undefined, now: number): ClusterState {
+  const since = watched === undefined || now - watched.at > longestGapMs ? now : watched.since;
+  const isAffected = lateStarts(state).length > 0 || signalsOf(state).some((signal) => (signal.heardAt ?? signal.since) < since);
+  return isAffected && since > (state.watchedSince ?? 0) ? bump({ ...state, watchedSince: since }) : state;
+}
+
+/** True if a remediation has begun a restart or a replacement between these two states. */
+export function hasBegunAction(before: ClusterState, after: ClusterState): boolean {
+  const known = new Set(before.remediations?.flatMap(({ tried }) => tried));
+  return (after.remediations ?? []).some(({ tried }) => tried.some((action) => action.endedAt === undefined && !known.has(action)));
+}
