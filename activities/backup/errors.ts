@@ -40,14 +40,15 @@ export class BackupVersionError extends Error {
   }
 }
 
-/** None of the available keys can decrypt the backup. */
+/** None of the available keys can decrypt the backup. `olderId` is the newest backup that one of them can. */
 export class BackupKeyError extends Error {
   override readonly name = 'BackupKeyError';
 
-  constructor(where: string, keyId: string, known: readonly { readonly keyId: string }[]) {
+  constructor(where: string, keyId: string, known: readonly { readonly keyId: string }[], olderId?: string) {
     const at = known.map((key) => key.keyId).join(', ') || 'none';
+    const older = olderId === undefined ? '' : ` The available keys open the older backup ${olderId}, which --backup ${olderId} chooses.`;
     super(
-      `${where} is encrypted with backup key ${keyId}; available keys: ${at}. Nothing of it was used. Pass the file from slipway backup key export with --key FILE.`,
+      `${where} is encrypted with backup key ${keyId}; available keys: ${at}. Nothing of it was used. Pass the file from slipway backup key export with --key FILE.${older}`,
     );
   }
 }

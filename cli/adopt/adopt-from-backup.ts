@@ -11,7 +11,7 @@ import { withTemporal } from '../with-temporal.ts';
 
 export async function adoptFromBackup(name: string, keyFile: string, leavesUnknown: boolean): Promise<void> {
   const key = await readKeyFile(keyFile);
-  const { backup, machines, changes } = await withTemporal(async (session) =>
+  const { backup, passedOver, machines, changes } = await withTemporal(async (session) =>
     runWorkflow(session, {
       type: 'adoptFromBackup',
       idPrefix: `${clusterWorkflowId(name)}/adopt`,
@@ -22,6 +22,9 @@ export async function adoptFromBackup(name: string, keyFile: string, leavesUnkno
     }),
   );
   writeSuccess(`cluster ${name} is adopted from backup ${backup.id} with ${counted(machines, 'Machine')}; nothing was restarted`);
+  if (passedOver.length > 0) {
+    writeStory(`  it is the newest backup that the key opens; newer ones need another key or are damaged: ${passedOver.join(', ')}`);
+  }
   for (const change of changes) writeStory(`  ${change}`);
   writeStory(`It is paused, because Slipway has its manifest of ${describeDateTime(backup.createdAt)} and could take later changes back.`);
   writeStory(

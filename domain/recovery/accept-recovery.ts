@@ -41,10 +41,13 @@ export function acceptRecovery(
     return remediation === undefined ? before : endRemediation(before, remediation, { outcome: 'CalledOff', now });
   }, state);
   const { previous: _previous, previousSettings: _settings, skipped: _skipped, holdUps: _holdUps, ...rest } = forgetReleaseHashes(calm);
+  // The specification goes back to the backup, and so does the record of who has set its fields.
+  const { overrides: _overrides, ...kept } = rest;
   // These settings are on the Machines and not in etcd, so a restore does not take them back.
   const { egress = desired.egress && noEgress, detector = noDetector } = publishedBefore(state);
   const recovering: ClusterState = {
-    ...rest,
+    ...kept,
+    ...defined({ overrides: restorable.overrides }),
     desired,
     revision: state.revision + 1,
     infrastructureReady: state.infrastructureReady && layout.isEndpointDown !== true,

@@ -8,7 +8,7 @@ export type CheckedBackup = Restorable & {
   readonly etcdRevision: number;
   /** Size of the etcd snapshot in bytes. */
   readonly bytes: number;
-  /** IDs of newer backups that are damaged and were skipped. */
+  /** IDs of newer backups that were skipped, because they are damaged or, for an adoption, need another key. */
   readonly passedOver?: readonly string[];
 };
 

@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { templateHash } from '../rollout/machine-template.ts';
+import type { FieldOverride } from '../state/cluster-state.ts';
 import { type Machine, joinedControlPlanes } from '../state/machine.ts';
 import type { Recovery } from '../state/recovery.ts';
 import { isOlder } from '../version/oldest-version.ts';
@@ -9,6 +10,8 @@ import { isReachedAtMachine } from '../../api/own-endpoint.ts';
 /** The metadata of a backup and the cluster specification stored in it, from which a recovery starts. */
 export type Restorable = Recovery['backup'] & {
   readonly desired: DesiredCluster;
+  /** Fields of `desired` that commands such as `scale` had set. Undefined: none. */
+  readonly overrides?: readonly FieldOverride[];
   /** True if no Node had been Ready when the backup was taken. The etcd snapshot may then lack the network add-on. */
   readonly beforeAddons?: true;
   /** Kubernetes version of each Machine that had joined, by name. Undefined: not known. */

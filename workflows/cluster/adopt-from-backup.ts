@@ -15,12 +15,12 @@ const { sendCommand } = proxyActivities<ReturnType<typeof createCommandActivitie
 /** `key` is the exported backup key, which the CLI has encrypted for the worker. */
 type Input = AdoptInput & { readonly key: string; readonly leavesUnknown: boolean };
 
-/** Takes a running cluster of a lost installation back with the keys and hosts of its newest backup. etcd is not restored. */
+/** Takes a running cluster of a lost installation back with the keys and hosts of the newest backup that `key` opens. etcd is not restored. */
 export async function adoptFromBackup({ name, key, leavesUnknown, ...caller }: Input) {
-  const { id, createdAt, cluster } = await checkBackup({ cluster: name, key, actor: caller.actor });
+  const { id, createdAt, cluster, passedOver = [] } = await checkBackup({ cluster: name, key, actor: caller.actor, mayBeOlder: true });
   const running = await seedRunningCluster({ name, uid: cluster.uid, id, leavesUnknown });
   const state = stateOfRunningCluster(running, { ...caller, now: Date.now() });
   if (running.hasMovedOn === true) await sendCommand({ cluster: name, command: 'adopt', request: { running, ...caller } });
   else await startCluster({ state, how: 'adopted', from: `backup ${id}`, actor: caller.actor });
-  return { backup: { id, createdAt }, machines: state.machines.length, changes: running.changes };
+  return { backup: { id, createdAt }, passedOver, machines: state.machines.length, changes: running.changes };
 }

@@ -62,10 +62,18 @@ async function setUp() {
   await put(mine, sampleId);
   const fileOf = (key: BackupKey): string =>
     seal(box.publicKey, JSON.stringify({ kind: 'SlipwayBackupKeys', schemaVersion: 1, installation: 'before', keys: [key] }), 'backup-key');
-  const check = (key?: BackupKey) =>
-    run(() => activities.checkBackup({ cluster: 'demo', ...(key === undefined ? {} : { key: fileOf(key), actor: 'somebody' }) }));
-  return { keys, check };
+  const check = (key?: BackupKey, more: { readonly mayBeOlder?: true } = {}) =>
+    run(() => activities.checkBackup({ cluster: 'demo', ...more, ...(key === undefined ? {} : { key: fileOf(key), actor: 'somebody' }) }));
+  return { keys, check, put };
 }
+
+test('after a rotation, an exported key gets an adoption its newest backup, and a recovery the advice to choose it', async () => {
+  const { check, put } = await setUp();
+  const newer = '20261122-000000-abcdef';
+  await put(anothers, newer, 1);
+  await expect(check(mine)).rejects.toMatchObject({ name: 'BackupKeyError', message: expect.stringContaining(`--backup ${sampleId}`) });
+  expect(await check(mine, { mayBeOlder: true })).toMatchObject({ id: sampleId, passedOver: [newer] });
+});
 
 test('a user-supplied backup key is stored and used for later backups if it decrypts the given backup', async () => {
   const { keys, check } = await setUp();

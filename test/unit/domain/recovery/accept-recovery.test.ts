@@ -24,6 +24,13 @@ describe('an accepted recovery from a backup', () => {
     expect(isInitialized(state)).toBe(false);
   });
 
+  test('a recovery forgets who has scaled since the backup, and remembers who had before', () => {
+    const byScale = (operation: string) => [{ field: 'MachineDeployment/demo-md-0.spec.replicas', actor: 'ada', operation, at: 0 }];
+    const scaled = { ...running(3, 2), overrides: byScale('demo-scale-3') };
+    expect(recovering(scaled).overrides).toBeUndefined();
+    expect(recovering(scaled, { overrides: byScale('demo-scale-2') }).overrides).toEqual(byScale('demo-scale-2'));
+  });
+
   test("a recovery makes the backup's specification a new revision", () => {
     const before = running(3, 2);
     const state = recovering(before, { desired: desired(1, 4) });
