@@ -5,6 +5,7 @@ import { Runtime, type Worker, type WorkerOptions } from '@temporalio/worker';
 import { receiveAlerts } from '../activities/alerts/alert-receiver.ts';
 import { keepWatching, listenForEnds } from '../activities/watch/watch-control-planes.ts';
 import { payloadConverter } from '../api/encrypted-payloads.ts';
+import { workflowGeneration } from '../workflows/contracts/contracts.ts';
 import { ActivityGuard } from './activity-interceptor.ts';
 import { findWorkflows } from './bundle-workflows.ts';
 import { claimNamespace } from './claim-namespace.ts';
@@ -16,11 +17,13 @@ import { countClusters } from './metrics.ts';
 import { acceptReaders, readerSinks } from './readers.ts';
 import { keepRotatingLogs } from './rotate-logs.ts';
 import { slipwayHome } from '../config/tool-paths.mjs';
+import { refuseOlderCommands } from './refuse-older-commands.ts';
 import { runWorkers, stopWorkers } from './run-workers.ts';
 import { connectTemporal } from './temporal-link.ts';
 import { untilGone } from './until-gone.ts';
 import { freeBuffersEarly } from './free-buffers-early.ts';
 import { createDrillRecords } from '../activities/store/drill-records.ts';
+import { claimStore } from '../activities/store/store-identity.ts';
 import { removeLeftScratch } from '../activities/backup/scratch.ts';
 import { repeatEarlyQueries } from '../workflows/contracts/early-queries.ts';
 
@@ -48,6 +51,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const activities = await compose({ config, client });
   const { store, clusterHosts, admitsHosts, watch } = activities;
   await claimNamespace({ connection, namespace, store, payloadKeys: config.payloadKeys, host: config.host, clusterHosts, admitsHosts });
+  await claimStore(store, { location: config.store.shown, generation: workflowGeneration });
   await activities.join();
 
   const alerts =
@@ -100,6 +104,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const continuing = client.withAbortSignal(signal, () => keepContinuing(signal));
   const tending = activities.maintainHosts(signal);
   const rotating = keepRotatingLogs(join(slipwayHome(env), 'logs'), { signal, failed: warnOf('a log could not be rotated') });
+  const refusing = refuseOlderCommands(client, { signal, failed: warnOf('commands of older versions cannot be told to upgrade') });
   const workers = [control, ...host];
   const keeping = config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal }) : undefined;
   process.stdout.write(`worker ready: ${config.identity}, store ${store.id}, host ${config.host}\n`);
@@ -108,7 +113,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   await runWorkers(workers).finally(() => stopped.abort());
   alerts?.close();
   alerts?.closeAllConnections();
-  await Promise.all([counting, watching, continuing, tending, rotating, keeping, renewing, ...listening]);
+  await Promise.all([counting, watching, continuing, tending, rotating, refusing, keeping, renewing, ...listening]);
   await activities.close();
   await temporal.close();
 }

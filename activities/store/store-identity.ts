@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
-import type { StoreValues } from '../seams/store.ts';
+import type { Store, StoreValues } from '../seams/store.ts';
 import { StoreUnavailableError, StoreVersionError } from './errors.ts';
 import { encodeJson, parseJson } from './store-json.ts';
 
@@ -8,7 +8,9 @@ export const IDENTITY_KEY = 'store.json';
 /** Marks a store as a copy. Copying writes this key first and the store's ID last, so an unfinished copy has this key but no ID. */
 export const COPY_KEY = 'copied.json';
 /** Incremented only when older Slipway versions would misread the store. They refuse to open it then. */
-const SCHEMA_VERSION = 1;
+const SCHEMA_VERSION = 2;
+/** Has a key for each workflow generation whose workers have used the store, so that parallel starts cannot lower the highest. */
+const GENERATIONS = 'generations/';
 
 const versionSchema = z.object({ schemaVersion: z.int().positive() });
 const identitySchema = versionSchema.extend({ id: z.uuid() });
@@ -32,6 +34,27 @@ export async function ensureStoreIdentity(store: StoreValues, location: string):
   }
   const made = { schemaVersion: SCHEMA_VERSION, id: randomUUID() };
   return (await store.createIfAbsent(IDENTITY_KEY, encodeJson(made))) ? made.id : readIdentity(await store.get(IDENTITY_KEY), location);
+}
+
+/**
+ * Records that a worker of this workflow generation uses the store, so that no older worker starts on it again. Such a worker would not see
+ * the clusters' workflows. Workers up to 0.3.0 check only the schema version.
+ * @throws StoreVersionError if a worker of a later generation has used the store
+ */
+export async function claimStore(
+  store: Store,
+  { location, generation }: { readonly location: string; readonly generation: number },
+): Promise<void> {
+  const newest = Math.max(0, ...(await store.list(GENERATIONS)).map((key) => Number.parseInt(key.slice(GENERATIONS.length), 10) || 0));
+  if (newest > generation) {
+    throw new StoreVersionError(
+      `a newer Slipway has used the store in ${location} (workflow generation ${newest}; this one has ${generation}), so this worker could not manage its clusters. ` +
+        'Nothing was started. Start a worker of that Slipway, or of a later one.',
+    );
+  }
+  if (newest < generation) await store.createIfAbsent(`${GENERATIONS}${generation}.json`, encodeJson({ schemaVersion: 1 }));
+  const { schemaVersion } = versionSchema.parse(parseJson((await store.get(IDENTITY_KEY)) ?? ''));
+  if (schemaVersion < SCHEMA_VERSION) await store.put(IDENTITY_KEY, encodeJson({ schemaVersion: SCHEMA_VERSION, id: store.id }));
 }
 
 /** Returns from which store this one was copied and when, or undefined if it is no copy. */

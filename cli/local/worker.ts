@@ -37,7 +37,7 @@ export type RunningWorker = {
 
 /**
  * Starts the local worker, unless it is already running, and waits until it answers.
- * @throws ConflictError if a running worker uses another Temporal server or store; SetupError if it ends or does not answer
+ * @throws ConflictError if a running worker is newer, or uses another Temporal server or store; SetupError if it ends or does not answer
  */
 export async function ensureWorker(home: LocalHome, session: TemporalSession): Promise<RunningWorker> {
   const { address, namespace } = session.target;
@@ -51,6 +51,7 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
       next: ['slipway down', 'slipway up'],
     });
   }
+  refuseDowngrade(running);
   // Replaces a running worker from a different version of Slipway, because it could not run the current workflows.
   const isOther = running.version !== slipwayVersion() || running.generation !== workflowGeneration;
   // The worker is also replaced if its code has changed, which happens in a checkout without a new version.
@@ -69,6 +70,17 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
     return { ...(await startWorker(home, session)), replaced: running.version };
   }
   return { record: running, started: false, installation: await answerWhenPolling(session, running) };
+}
+
+/** @throws ConflictError if the running worker is of a newer workflow generation, whose clusters this version could not manage */
+export function refuseDowngrade(running: ProcessRecord | undefined): void {
+  if (running?.generation === undefined || running.generation <= workflowGeneration) return;
+  throw new ConflictError({
+    what: `the running worker (process ${running.pid}, version ${running.version}) is newer than this command, whose worker could not manage its clusters`,
+    where: `workflow generation ${running.generation}; this command has ${workflowGeneration}`,
+    unchanged: 'nothing was started or stopped',
+    next: ["install the worker's version of Slipway, or a later one"],
+  });
 }
 
 /**

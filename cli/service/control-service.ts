@@ -9,6 +9,7 @@ import { lastLogLines, readJsonFields } from '../../client/local/read-files.ts';
 import { isConfigured } from '../../client/temporal/target.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { stopProcesses } from '../local/stop-process.ts';
+import { refuseDowngrade } from '../local/worker.ts';
 import { writeStory, writeSuccess, writeWarning } from '../terminal.ts';
 import { isInstalled, serviceManager as manager, serviceName } from './service-manager.ts';
 import { compareVariables, mergeVariables, readSettings, settingsFile, type ServiceSettings } from './service-settings.ts';
@@ -36,6 +37,7 @@ export async function installService(home: LocalHome, shell: NodeJS.ProcessEnv):
       next: ['set SLIPWAY_STORE_KEY_COMMAND or SLIPWAY_STORE_KEY_FILE instead, then run the command again'],
     });
   }
+  refuseDowngrade(runningRecord(home, 'worker'));
   refuseOtherWorker(home, variables, isUpdate);
   await manager.prepare();
   const settings: ServiceSettings = { version: 1, node: process.execPath, program, variables };

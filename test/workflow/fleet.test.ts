@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { fetchFleet, sendToFleet } from '../../client/fleet/ask-fleet.ts';
 import { createClient } from '../../client/client.ts';
-import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
+import { clusterWorkflowId, fleetWorkflowId } from '../../workflows/contracts/messages.ts';
 import { simulatedDesired } from './simulated-world.ts';
 import { sessionOf } from './temporal.ts';
 import { useClusters } from './use-clusters.ts';
@@ -29,7 +29,7 @@ test("a program applies a manifest twice without the CLI, and a person's cancel 
   expect(await slipway.apply(grown, { resume: true })).toMatchObject({ result: 'resumed' });
 });
 
-test('a fleet goes on from the store after its workflow is lost, and its second wave waits for an approval', async () => {
+test('a fleet goes on from the store after its workflow is lost, waits for an approval, and waits for a cluster without a workflow', async () => {
   await using _world = await startSimulation(1000);
   const session = sessionOf(env());
   const admitted = await ask('admitClusters', { manifests: ['early', 'late'].map((name) => simulatedDesired(name, 1, 0)) });
@@ -50,4 +50,10 @@ test('a fleet goes on from the store after its workflow is lost, and its second 
   await handle.result();
   expect(await fetchFleet(session, 'shop')).toMatchObject({ phase: 'Succeeded' });
   expect(await until('late', () => true)).toMatchObject({ phase: 'Provisioned' });
+
+  await env().client.workflow.getHandle(clusterWorkflowId('early')).terminate();
+  const again = members.map(({ identity, change }) => ({ identity, ...(identity.name === 'late' && { change }) }));
+  await sendToFleet(session, 'shop', 'apply', { actor, onFailure: 'block', fleet: { name: 'shop', waves }, members: again });
+  await expect.poll(async () => (await fetchFleet(session, 'shop')).clusters[0]?.reasons.join()).toContain('it has no workflow');
+  expect(await fetchFleet(session, 'shop')).toMatchObject({ phase: 'Running' });
 });
