@@ -116,8 +116,9 @@ export function progressAfter(before: MemberProgress, verdict: Verdict, now: num
   const { reasons } = verdict;
   if (verdict.action === 'unhealthy') {
     const { deadline } = before;
-    if (deadline !== undefined)
+    if (deadline !== undefined) {
       return now < Math.max(deadline, watchedSince + availableWithinMs) ? undefined : { phase: 'Failed', since: now, reasons };
+    }
     const patienceMs = before.phase === 'Healthy' && verdict.isUnseen !== true ? confirmedAfterMs : verdict.patienceMs;
     return { phase: 'Checking', since: now, reasons, deadline: now + patienceMs };
   }

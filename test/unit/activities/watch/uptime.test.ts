@@ -32,6 +32,11 @@ test('a worker does not count the time in which Temporal is down', async () => {
 
 const healthy: Verdict = { action: 'healthy', reasons: [] };
 
+function sleeping(): Verdict {
+  vi.setSystemTime(90_000);
+  return healthy;
+}
+
 /** Looks at a cluster at the end of its soak, 30 s after it became healthy. */
 async function endSoak(savedAt: number, judge: () => Verdict) {
   const uptime = track();
@@ -50,7 +55,6 @@ test('a soak does not end after a gap before the call', async () => {
 });
 
 test('a soak does not end after a gap during the call', async () => {
-  const sleeping = () => (vi.setSystemTime(90_000), healthy);
   expect(await endSoak(29_000, sleeping)).toEqual({ reports: [], unwatchedSince: 29_000 });
 });
 

@@ -67,9 +67,10 @@ test('a cluster gets two minutes after a gap in watching, and when it cannot be 
   expect(progressAfter({ phase: 'Healthy', since: 0, reasons: [] }, judgeUnseen('no answer'), 0)?.deadline).toBe(120_000);
 });
 
+const byHand = (state: ClusterState, workers: number, at: number): ClusterState =>
+  accepted(apply(state, { desired: desired(1, workers), placement, actor, onFailure: 'block' }, at));
+
 describe("a fleet's change that is sent later", () => {
-  const byHand = (state: ClusterState, workers: number, at: number): ClusterState =>
-    accepted(apply(state, { desired: desired(1, workers), placement, actor, onFailure: 'block' }, at));
   const seenSpecification = specificationHash(rested.desired);
   const ofFleet = { desired: desired(1, 3), placement, actor, onFailure: 'block', keepsStopped: true, seenSpecification } as const;
   const send = (state: ClusterState) => apply(state, { ...ofFleet, askedAt: now + 1000 }, now + 9000);

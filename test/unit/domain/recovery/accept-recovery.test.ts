@@ -6,6 +6,8 @@ import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { accepted, desired } from '../support/clusters.ts';
 import { backup, recovering, recoveredAt, running } from './recoveries.ts';
 
+const byScale = (operation: string) => [{ field: 'MachineDeployment/demo-md-0.spec.replicas', actor: 'ada', operation, at: 0 }];
+
 describe('an accepted recovery from a backup', () => {
   test('a recovery removes every control-plane Machine that does not answer, and leaves the workers as they are', () => {
     const before = running(3, 2);
@@ -25,7 +27,6 @@ describe('an accepted recovery from a backup', () => {
   });
 
   test('a recovery forgets who has scaled since the backup, and remembers who had before', () => {
-    const byScale = (operation: string) => [{ field: 'MachineDeployment/demo-md-0.spec.replicas', actor: 'ada', operation, at: 0 }];
     const scaled = { ...running(3, 2), overrides: byScale('demo-scale-3') };
     expect(recovering(scaled).overrides).toBeUndefined();
     expect(recovering(scaled, { overrides: byScale('demo-scale-2') }).overrides).toEqual(byScale('demo-scale-2'));

@@ -64,7 +64,7 @@ describe('a remediation whose delay has passed', () => {
     const state = recordWatched(before, watched, at);
     const begins = (ms: number): boolean => hasBegunAction(state, beginRemediations(state, at + ms));
     expect([begins(0), begins(waitMs)]).toEqual([waitMs === 0, true]);
-    if (waitMs > 0) expect(nextRemediation(state, at)).toBe(at + waitMs);
+    expect(nextRemediation(state, at) === at + waitMs).toBe(waitMs > 0);
   });
 });
 
