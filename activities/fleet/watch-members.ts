@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { defined } from '../../api/defined.ts';
 import type { MemberProgress } from '../../domain/fleet/fleet-state.ts';
 import { judgeUnseen, progressAfter, type Verdict } from '../../domain/fleet/judge-member.ts';
-import type { MemberReport } from '../../domain/fleet/record-progress.ts';
-import { longestGapMs } from '../../domain/health/watched-time.ts';
+import type { MemberReport, WatchResult } from '../../domain/fleet/record-progress.ts';
+import { longestGapMs } from '../../domain/state/watched-time.ts';
 import type { Uptime } from '../watch/uptime.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
@@ -23,9 +23,6 @@ export type WatchRequest = {
   /** Set while a soak or a deadline runs. `seenAt` is the last time at which the fleet knows that its clusters were watched. */
   readonly timed?: { readonly fleet: string; readonly seenAt: number };
 };
-
-/** News about clusters, or the start of a gap in watching them. Has neither if they are all healthy at `soakEnd`. */
-export type WatchResult = { readonly reports: readonly MemberReport[]; readonly unwatchedSince?: number };
 
 type Looks = {
   readonly judge: (name: string, since: number, specification?: string) => Promise<Verdict>;

@@ -19,7 +19,7 @@ import type { Services } from '../runtime/services.ts';
 import type { createSupportActivities } from '../support/support-activities.ts';
 import { HostAwayError, type RunOnHost } from '../temporal/run-on-host.ts';
 import type { createRiskActivities } from '../watch/risk-activities.ts';
-import type { createUptimeActivities } from '../watch/uptime.ts';
+import type { createUptimeActivities } from '../watch/uptime-activities.ts';
 import type { createLookActivities } from '../backup-server/look-activities.ts';
 import type { createContinuationActivities } from '../continuation/continuation-activities.ts';
 

@@ -1,6 +1,4 @@
-import { longestGapMs } from '../../domain/health/watched-time.ts';
-import type { ClusterScope } from '../seams/cluster-scope.ts';
-import type { Watched } from '../../domain/remediation/unwatched.ts';
+import { longestGapMs } from '../../domain/state/watched-time.ts';
 
 const pingEveryMs = 5_000;
 
@@ -28,13 +26,4 @@ export function trackUptime({ ping, now }: { readonly ping: () => Promise<unknow
     );
   }, pingEveryMs).unref();
   return { since, isInGap, close: () => clearInterval(timer) };
-}
-
-export function createUptimeActivities({ uptime, now }: { readonly uptime: Pick<Uptime, 'since'>; readonly now: () => number }) {
-  return {
-    /** Runs on the cluster's provider host, whose workers watch it. */
-    async findWatchedTime(_scope: ClusterScope): Promise<Watched> {
-      return { since: uptime.since(), at: now() };
-    },
-  };
 }

@@ -1,5 +1,5 @@
 import { defined } from '../../api/defined.ts';
-import { lookedAgainMs } from '../health/watched-time.ts';
+import { lookedAgainMs } from '../state/watched-time.ts';
 import type { Notice } from '../state/notice.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import {
@@ -23,6 +23,9 @@ import { nextForFleet } from './view-fleet.ts';
 /** News about one cluster of a fleet. */
 export type MemberReport = MemberProgress &
   Pick<Member, 'operation' | 'hasStopped' | 'needsApply' | 'specification'> & { readonly name: string };
+
+/** News about clusters, or the start of a gap in watching them. Has neither if they are all healthy at `soakEnd`. */
+export type WatchResult = { readonly reports: readonly MemberReport[]; readonly unwatchedSince?: number };
 
 export function recordReport(state: FleetState, { name, ...report }: MemberReport): FleetState {
   const before = membersOf(state).find(({ identity }) => identity.name === name);

@@ -8,7 +8,7 @@ import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOf } from '../state/owner.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { remediationOf, runningRemediation, type Remediation } from '../state/remediation.ts';
-import { lookedAgainMs } from '../health/watched-time.ts';
+import { lookedAgainMs } from '../state/watched-time.ts';
 import { findHold, type Hold } from './find-hold.ts';
 import { lateStarts } from './late-starts.ts';
 import { alertExpiries } from '../signals/alerts.ts';

@@ -1,4 +1,4 @@
-import { longestGapMs } from '../health/watched-time.ts';
+import { longestGapMs } from '../state/watched-time.ts';
 import { signalsOf } from '../signals/signals.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { bump } from '../state/update-state.ts';

@@ -21,7 +21,7 @@ import { healthyFacts } from '../healthy-facts.ts';
 import { unknownObservation } from '../../domain/state/observation.ts';
 import type { KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import type { HostActivities } from '../../workflows/contracts/host-activities.ts';
-import type { createUptimeActivities } from '../../activities/watch/uptime.ts';
+import type { createUptimeActivities } from '../../activities/watch/uptime-activities.ts';
 import type { createRiskActivities } from '../../activities/watch/risk-activities.ts';
 
 type ControlActivities = ReturnType<typeof createRecordActivities> &

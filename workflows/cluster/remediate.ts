@@ -3,7 +3,7 @@ import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { hasBegunAction, recordWatched } from '../../domain/remediation/unwatched.ts';
 import { chore } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
-import type { createUptimeActivities } from '../../activities/watch/uptime.ts';
+import type { createUptimeActivities } from '../../activities/watch/uptime-activities.ts';
 
 const { findWatchedTime } = proxyActivities<ReturnType<typeof createUptimeActivities>>({ ...chore, summary: 'look for gaps in watching' });
 

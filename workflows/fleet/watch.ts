@@ -1,10 +1,9 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
-import type { WatchResult } from '../../activities/fleet/watch-members.ts';
 import { defined } from '../../api/defined.ts';
 import type { FleetStep } from '../../domain/fleet/decide-fleet.ts';
 import { type FleetState, earlierMembers } from '../../domain/fleet/fleet-state.ts';
-import { recordReport } from '../../domain/fleet/record-progress.ts';
+import { recordReport, type WatchResult } from '../../domain/fleet/record-progress.ts';
 import { watching } from '../contracts/activity-options.ts';
 import { summaryLine } from '../details/markdown.ts';
 import type { FleetInbox } from './fleet-inbox.ts';
