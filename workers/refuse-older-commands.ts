@@ -22,7 +22,7 @@ const firstAfterMs = 2_000;
 const FAIL_WORKFLOW_EXECUTION = 5;
 
 const failure = {
-  message: `this slipway command is older than the installation's worker (version ${packageJson.version}), which cannot serve it. Install the worker's version of Slipway, and do not run "slipway up" with this one`,
+  message: `this command is older than the installation's worker (version ${packageJson.version}), which cannot serve it. Install the worker's version of Slipway, and do not run "up" of this older one`,
   // Commands of all versions print the message of this type.
   applicationFailureInfo: { type: 'ChangeNotSupported', nonRetryable: true },
 };
