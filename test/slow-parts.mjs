@@ -63,6 +63,7 @@ export const slowParts = {
   'hosts-upgrades': full('hosts/first-cluster', 'hosts/data'),
   'hosts-in-place': full('hosts/upgrade-in-place', 'hosts/settings', 'hosts/change-endpoint'),
   'hosts-grow': full('hosts/grow', 'hosts/no-spare-host'),
+  'hosts-mishaps': full('hosts/own-mishaps'),
   'hosts-recovery': full('hosts/recover-one', 'hosts/recover-three'),
   'hosts-care': full('hosts/patch', 'hosts/certificates', 'hosts/probes', 'hosts/new-address', 'hosts/adopt-kubeadm'),
   'hosts-adopt': full('hosts/adopt-from-backup', 'hosts/release'),

@@ -12,6 +12,7 @@ import { allStepKinds, stepKinds } from '../domain/steps/step-kinds.ts';
 import { controlTaskQueue, generationOf, workflowGeneration, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { clusterWorkflowId, fleetWorkflowId } from '../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
+import { acceptReaders } from './readers.ts';
 
 const start: RunStart = {
   taskQueue: controlTaskQueue,
@@ -53,6 +54,7 @@ export function composeKeeper(
     marks,
     serves,
     repeated,
+    startOwn: () => acceptReaders(client.workflow),
     workflow: { type: workflowTypes.cluster, idOf: clusterWorkflowId, steps: allStepKinds.map((kind) => stepKinds[kind].workflow) },
     fleets: { store, runs, workflow: { type: workflowTypes.fleet, idOf: fleetWorkflowId } },
     findAdoptable: async (record) =>

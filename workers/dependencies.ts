@@ -180,7 +180,10 @@ export async function composeActivities(
   const keeper = composeKeeper(services, { client, store, marks });
   /** True if this installation must leave a cluster alone, because it is another's or has moved on from its stored state. */
   const isHeld = async (uid: string) => (await fence.isTaken(uid)) || (await records.load(uid))?.work?.movedOn !== undefined;
-  const recorded = (record: ClusterRecord) => mirrors.recorded(record).then(() => keeper.recorded(record));
+  const recorded = async (record: ClusterRecord): Promise<void> => {
+    keeper.recorded(record);
+    if (record.work?.movedOn === undefined) await mirrors.recorded(record);
+  };
   const ofPlans = createPlanActivities(services);
   const uptime = trackUptime({ now, ping: () => Promise.all([client.workflowService.getSystemInfo({}), store.get(IDENTITY_KEY)]) });
   const serving = { ...services, toolsOf: serverTools };

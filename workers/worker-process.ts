@@ -14,7 +14,7 @@ import type { composeActivities } from './dependencies.ts';
 import { createControlWorker, createHostWorkers } from './host-workers.ts';
 import { createLogger } from './logger.ts';
 import { countClusters } from './metrics.ts';
-import { acceptReaders, readerSinks } from './readers.ts';
+import { readerSinks } from './readers.ts';
 import { keepRotatingLogs } from './rotate-logs.ts';
 import { slipwayHome } from '../config/tool-paths.mjs';
 import { refuseOlderCommands } from './refuse-older-commands.ts';
@@ -88,7 +88,6 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
 
   // Before the first task is taken, because Temporal's database may be an older copy with steps that must not go on.
   const keepContinuing = await activities.keeper.start();
-  await acceptReaders(client.workflow);
 
   const stopped = new AbortController();
   const { signal } = stopped;

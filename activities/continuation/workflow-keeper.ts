@@ -18,6 +18,8 @@ type Deps = Omit<ContinueDeps, 'look'> & {
   readonly serves: (state: ClusterState) => boolean;
   /** Types of an older version's workflows that are started again from their input. All others are ended. */
   readonly repeated: readonly string[];
+  /** Starts the workflows that belong to no cluster or fleet, unless they run. */
+  readonly startOwn: () => Promise<void>;
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
 };
 
@@ -108,6 +110,7 @@ export function createWorkflowKeeper(deps: Deps) {
     const { open, stored = [], current, clusters, fleetNames } = await survey();
     const isInDoubt = !wasSure || stored.some(({ identity, version }) => version < (known.get(identity.uid) ?? 0));
     if (isInDoubt) marks.distrustAll();
+    if (!wasSure) await deps.startOwn();
     const attendEach = (names: readonly string[], idOf: (name: string) => string, work: (name: string) => Promise<void>) => {
       const due = names.filter((name) => isInDoubt || !current.has(idOf(name)) || failed.has(idOf(name)));
       return inBatches(due, sideBySide, (name) => work(name).catch(noteFailure(idOf(name))));

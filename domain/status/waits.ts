@@ -95,6 +95,7 @@ function quorumWaits(seen: Seen, now: number): readonly ExplainedWait[] {
 function apiWaits(seen: Seen, now: number): readonly ExplainedWait[] {
   const { phase, health, desired } = seen.state;
   const { apiSilentSince: since, unseen } = health ?? {};
+  if (seen.apiAnswers === true) return [];
   if (phase !== 'Provisioned' || since === undefined || unseen === undefined || isRecovering(seen.state) || isMajorityLost(seen)) return [];
   return [
     {

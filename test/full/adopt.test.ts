@@ -38,7 +38,7 @@ async function latestGeneration(machine: string): Promise<number> {
   return Number(await readInside(machine, 'cat /var/lib/slipway/operations/kubeadm-init/generation'));
 }
 
-test("if Temporal's database is lost, clusters keep running, their names stay reserved, and the CLI suggests slipway adopt", async () => {
+test("if Temporal's database is lost, clusters keep running, and slipway up continues them", async () => {
   const installation = installed();
   [cluster, halfMade.cluster] = [installation.clusterName('adp'), installation.clusterName('half')];
   manifest = await writeManifest(installation, { cluster });
@@ -66,27 +66,19 @@ test("if Temporal's database is lost, clusters keep running, their names stay re
   await installation.up();
   note('up again, with an empty database');
 
-  expect(await installation.succeed(['get', 'clusters', '-o', 'name'])).toBe('');
-  const apply = await installation.run(['apply', '--yes', '-f', manifest]);
-  expect([apply.code, apply.stderr]).toEqual([12, expect.stringContaining(`slipway adopt cluster/${cluster}`)]);
+  expect(installation.transcript.at(-1)?.stderr).toContain(`because it had no workflow: cluster ${cluster}, cluster ${halfMade.cluster}`);
   const unknown = await installation.run(['adopt', `cluster/${installation.clusterName('none')}`]);
   expect([unknown.code, unknown.stderr]).toEqual([11, expect.stringContaining('no cluster')]);
-  expect(await listOpenWorkflows(await installation.temporal())).toEqual([]);
 });
 
-test("after Temporal's database was lost, slipway adopt brings a cluster back under management, and touches no machine", async () => {
+test("after Temporal's database was lost, slipway adopt succeeds as well, and no machine was touched", async () => {
   const installation = installed();
   const { sound, before } = created();
   const adopt = await installation.run(['adopt', `cluster/${cluster}`]);
   expect([adopt.code, adopt.stderr]).toEqual([0, expect.stringContaining('under management again; its 2 Machines were not touched')]);
-  const back = await until('the end of the adoption', async () => {
-    const found = await getCluster(installation, cluster);
-    return found.operation?.phase === 'Running' ? undefined : found;
-  });
-  expect(back).toMatchObject({ uid: sound.uid, phase: 'Provisioned', operation: { verb: 'adopt', phase: 'Succeeded' } });
+  const back = await getCluster(installation, cluster);
+  expect(back).toMatchObject({ uid: sound.uid, phase: 'Provisioned', operation: { verb: 'create', phase: 'Succeeded' } });
   expect(await lookAt(sound)).toEqual(before);
-  const again = await installation.run(['adopt', `cluster/${cluster}`]);
-  expect([again.code, again.stderr]).toEqual([12, expect.stringContaining('already manages cluster')]);
 });
 
 test('an adopted cluster has the same description and Machines as before, and CLI commands can reach the Machines', async () => {
@@ -107,12 +99,11 @@ test('an adopted cluster has the same description and Machines as before, and CL
   expect((await lookAt(sound)).machines).not.toEqual(before.machines);
 });
 
-test('adopt completes an interrupted create, and continues the running kubeadm instead of starting another', async () => {
+test('an interrupted create goes on with the running kubeadm instead of starting another', async () => {
   const installation = installed();
   const { machine } = halfMade;
-  await installation.succeed(['adopt', `cluster/${halfMade.cluster}`]);
   await openGate(machine);
-  note(`${halfMade.cluster} is adopted, and its kubeadm may go on`);
+  note(`${halfMade.cluster} is continued, and its kubeadm may go on`);
   const watch = await installation.run(['watch', 'cluster', halfMade.cluster]);
   expect([watch.code, watch.code === 0 ? '' : watch.stderr]).toEqual([0, '']);
   await expectSound(installation, halfMade.cluster);
