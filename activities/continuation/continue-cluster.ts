@@ -9,6 +9,7 @@ import type { Services } from '../runtime/services.ts';
 import { stateOf, type ClusterRecord } from '../store/cluster-record.ts';
 import type { WorkflowRuns } from '../temporal/workflow-runs.ts';
 import { readLastRun } from './read-last-run.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
 
 export type ContinueDeps = Pick<Services, 'records' | 'now'> & {
   readonly runs: WorkflowRuns;
@@ -51,8 +52,7 @@ export async function continueCluster(
   if (first.run?.isOpen === true) await deps.runs.end(first.run, reason);
   const { decision, state, run, record } = first.run?.isOpen === true ? await inspect(deps, name, asker) : first;
   if (state === undefined || run?.isOpen === true) return undefined;
-  if (movedOn !== undefined || (decision.action === 'continue' && decision.stopsSteps))
-    await endSteps(deps, [state, run?.save?.state], reason);
+  if (movedOn !== undefined || (decision.action === 'continue' && decision.stopsSteps)) await endSteps(deps, state, run, reason);
   const held = movedOn === undefined ? state : withMovedOn(state, movedOn, deps.now());
   const saved = await save(deps, held, record);
   const end = endOf(state);
@@ -101,16 +101,18 @@ async function findMovedOn(deps: ContinueDeps, first: Inspected, again: () => Pr
   return action === 'hold' ? reasons : undefined;
 }
 
-/** Ends the steps that Temporal lists, and those of the states, because the list lags behind. */
-async function endSteps(
-  { runs, workflow }: ContinueDeps,
-  states: readonly [ClusterState, ClusterState | undefined],
-  reason: string,
-): Promise<void> {
-  const listed = (await runs.listOpen(`${workflow.idOf(states[0].identity.name)}/`)).filter(({ type }) => workflow.steps.includes(type));
-  const known = states.flatMap((state) => (state === undefined ? [] : runningSteps(state))).filter(({ runsIn }) => runsIn === undefined);
+/**
+ * Ends the steps of a run's generation that Temporal lists, and those of the states, because the list lags behind. Steps of a later
+ * generation belong to a workflow that another worker has started meanwhile.
+ */
+async function endSteps({ runs, workflow }: ContinueDeps, state: ClusterState, run: Inspected['run'], reason: string): Promise<void> {
+  const listed = (await runs.listOpen(`${workflow.idOf(state.identity.name)}/`)).filter(({ type }) => workflow.steps.includes(type));
+  const known = [state, run?.save?.state ?? state].flatMap(runningSteps).filter(({ runsIn }) => runsIn === undefined);
   const ids = new Set([...listed.map(({ workflowId }) => workflowId), ...known.map(({ id }) => id)]);
-  await Promise.all([...ids].map((workflowId) => runs.end({ workflowId }, reason)));
+  await inBatches([...ids], 50, async (id) => {
+    const step = await runs.find(id);
+    if (step?.isOpen === true && step.generation === run?.generation) await runs.end(step, reason);
+  });
 }
 
 /** Saves the state under a version that no former workflow has, so that the store refuses what those may still send. */

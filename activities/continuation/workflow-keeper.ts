@@ -80,9 +80,9 @@ export function createWorkflowKeeper(deps: Deps) {
 
   const takeOver = async (run: WorkflowRun): Promise<undefined> => {
     const reason = 'an older version ran it';
-    // Ends exactly the listed run, because another worker may have replaced it already.
     const args = deps.repeated.includes(run.type) ? await runs.readArguments(run) : undefined;
     if (args === undefined) await runs.end(run, reason);
+    // Another worker may have replaced the run already.
     else if ((await runs.find(run.workflowId))?.runId === run.runId) await runs.begin(run, { args, reason, replaces: true });
   };
 
@@ -97,8 +97,12 @@ export function createWorkflowKeeper(deps: Deps) {
     const clusters = [...new Set([...(stored ?? []).filter(needsWorkflow).map(({ identity }) => identity.name), ...namesOf(workflow)])];
     const running = namesOf(fleets.workflow);
     const unfinished = await inBatches(await listFleets(fleets.store), sideBySide, async (name) => {
-      const state = running.includes(name) ? undefined : await readFleet(fleets.store, name);
-      return state !== undefined && currentWave(state) !== undefined ? [name] : [];
+      if (running.includes(name)) return [];
+      // A fleet that cannot be read counts as unfinished, so that its failure is reported and hides no other.
+      return readFleet(fleets.store, name).then(
+        (state) => (state && currentWave(state) ? [name] : []),
+        () => [name],
+      );
     });
     return { open, stored, current, clusters, fleetNames: [...running, ...unfinished.flat()] };
   };
@@ -118,7 +122,9 @@ export function createWorkflowKeeper(deps: Deps) {
     await attendEach(clusters, workflow.idOf, attendCluster);
     await attendEach(fleetNames, fleets.workflow.idOf, (name) => attend(fleets.workflow.idOf(name), () => continueFleet(fleets, name)));
     const others = open.filter(({ generation, type, startedAt, workflowId }) => {
-      const isOwn = type === workflow.type || type === fleets.workflow.type || workflow.steps.includes(type);
+      // A step is ended with its cluster's workflow, and here only if that has missed it.
+      const isOfOlder = workflow.steps.includes(type) && !current.has(workflowId.split('/', 2).join('/'));
+      const isOwn = type === workflow.type || type === fleets.workflow.type || isOfOlder;
       return generation === 'older' && !isOwn && (!wasSure || deps.now() - startedAt > olderRequestMs || failed.has(workflowId));
     });
     await inBatches(others, sideBySide, (run) => attend(run.workflowId, () => takeOver(run)).catch(noteFailure(run.workflowId)));

@@ -18,7 +18,6 @@ export type WorkflowRun = Pick<LastRun, 'isOpen' | 'generation'> & {
 /** The newest input of an activity in a run, or the run's own input if it has not called that activity. */
 export type LastInput = {
   readonly input: unknown;
-  readonly isOfRun: boolean;
   /** True if the activity has succeeded. */
   readonly isDone: boolean;
   /** The updates that the run has accepted since, oldest first. `at` is epoch milliseconds. */
@@ -96,7 +95,6 @@ export function createWorkflowRuns({ client, start }: { readonly client: Client;
         if (!source) continue;
         return {
           input: (await decode(source.input?.payloads))[0],
-          isOfRun: source === started,
           isDone: done.has(String(event.eventId)),
           updates,
         };
@@ -114,8 +112,8 @@ export function createWorkflowRuns({ client, start }: { readonly client: Client;
       return decode(history?.events?.[0]?.workflowExecutionStartedEventAttributes?.input?.payloads);
     },
 
-    /** Terminates a run, if it is still open. Without `runId`, that is the workflow's newest run. */
-    async end({ workflowId, runId }: Pick<WorkflowRun, 'workflowId'> & Partial<WorkflowRun>, reason: string): Promise<void> {
+    /** Terminates a run, if it is still open. */
+    async end({ workflowId, runId }: WorkflowRun, reason: string): Promise<void> {
       await ifFound(client.workflow.getHandle(workflowId, runId).terminate(reason));
     },
 
