@@ -101,6 +101,13 @@ const frugal = {
   'system.enableDeploymentVersions': false,
 };
 
+export const serverArgs = [
+  ...dynamicConfigArgs,
+  ...Object.entries(frugal).map(([key, value]) => `--dynamic-config-value=${key}=${value}`),
+  // The server refuses unknown search attributes.
+  ...Object.entries(searchAttributes).map(([name, type]) => `--search-attribute=${name}=${type}`),
+];
+
 export async function startTemporal({
   uiPort,
   namespaces,
@@ -115,13 +122,7 @@ export async function startTemporal({
     plugins: [patience],
     server: {
       executable: { type: 'existing-path', path: toolPath('temporal') },
-      // The server refuses unknown search attributes.
-      extraArgs: [
-        ...dynamicConfigArgs,
-        ...Object.entries(frugal).map(([key, value]) => `--dynamic-config-value=${key}=${value}`),
-        ...Object.entries(searchAttributes).map(([name, type]) => `--search-attribute=${name}=${type}`),
-        ...namespaces.map((namespace) => `--namespace=${namespace}`),
-      ],
+      extraArgs: [...serverArgs, ...namespaces.map((namespace) => `--namespace=${namespace}`)],
       log: { format: 'json', level: 'never' },
       ui: true,
       uiPort,

@@ -4,7 +4,7 @@ import type { Opening } from '../stories/story.ts';
 import { tellStory, toCommand, type Line } from '../stories/tell-story.ts';
 
 let installation: Installation;
-beforeAll(async () => void (installation = await startInstallation(2)));
+beforeAll(async () => void (installation = await startInstallation(2, { hasMishaps: true })));
 afterAll(() => installation[Symbol.asyncDispose]());
 
 const fleet: Opening = { fleet: 'approval', pools: [{ name: 'a', replicas: 1, template: 1 }] };
@@ -97,6 +97,33 @@ test.concurrent.for<readonly [string, Opening, ...Line[]]>([
   ['an unchanged apply ends no stop', fleet, ['pause'], ['change a pool'], ['cancel'], ['resume'], ['apply unchanged']],
   ['a refused revert says that the fleet goes on', fleet, ['upgrade'], ['revert']],
   ['a second fleet does not get around a pause', fleet, ['change a pool'], ['pause the fleet'], ["apply without the Fleet's file"]],
+])('%s', async ([, opening, ...lines]) => {
+  await expect(tellStory(installation, opening, lines.map(toCommand))).resolves.toBeUndefined();
+});
+
+const soaking: Opening = { ...fleet, fleet: 'soak' };
+
+/** One after the other, because a mishap hits all stories that run. */
+test.for<readonly [string, Opening, ...Line[]]>([
+  ['a terminated workflow continues its rollout', {}, ['change a pool', 0, 'at once'], ['the workflow is terminated']],
+  ["a fleet's terminated workflow still waits for approval", fleet, ['change a pool'], ["the fleet's workflow is terminated"]],
+  ['an agreement counts that comes in a wait', {}, ['a volume is bound', 1], ['change a pool', 0, 'in a wait'], ['apply with data loss']],
+  ['a fleet keeps the replicas of a later apply', fleet, ['change a pool'], ['apply production alone'], ['approve the wave']],
+  ['a protected cluster is repaired after a restart', {}, ['protect the cluster'], ['the worker is killed'], ['a kernel hangs', 1]],
+  ['a sleep proves no health', soaking, ['change a pool', 0, 'at once'], ['Slipway sleeps']],
+  ['a full disk stops no create', {}, ['CI creates another cluster', 0, 'at once'], ['the disk is full']],
+  ['a lost database keeps a cancel', {}, ['pause'], ['upgrade'], ['cancel'], ['resume'], ['the database is lost']],
+  ['an older database keeps a later pause', {}, ['the home is copied'], ['pause'], ['upgrade'], ['an older database is put back']],
+  ['an older store takes no rollout back', {}, ['the home is copied'], ['change a pool'], ['an older store is put back']],
+  ['an older home takes no upgrade back', {}, ['the home is copied'], ['upgrade'], ['an older home is put back']],
+  [
+    'a newer worker keeps a pause and undoes no create',
+    {},
+    ['change a pool', 1, 'in a wait'],
+    ['pause', 0, 'at once'],
+    ['CI creates another cluster', 0, 'at once'],
+    ['a newer worker starts'],
+  ],
 ])('%s', async ([, opening, ...lines]) => {
   await expect(tellStory(installation, opening, lines.map(toCommand))).resolves.toBeUndefined();
 });

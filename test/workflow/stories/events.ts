@@ -1,10 +1,13 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterOperation } from '../../../simulator/operations.ts';
 import type { RequestOf } from '../../../simulator/protocol.ts';
 import { autoscaleSignal, clusterWorkflowId } from '../../../workflows/contracts/messages.ts';
 import { localVolume } from '../../volumes.ts';
 import { followAdviceOnce } from './follow-advice.ts';
-import { checkedObject, versions, type Group, type Manifest } from './manifest.ts';
+import { checkedObject, renderCluster, versions, type Group, type Manifest } from './manifest.ts';
+import { mishaps } from './mishaps.ts';
 import type { StoryCluster } from './story-cluster.ts';
 import { isRefusal, type Story } from './story.ts';
 import { serving } from './world.ts';
@@ -13,7 +16,7 @@ import { untilTrue } from '../../e2e/harness/until.ts';
 
 /** `choice` is a random number from which the event takes its Machine, pool or amount. */
 type Turn = { readonly story: Story; readonly cluster: StoryCluster; readonly choice: number };
-type Event = (turn: Turn) => Promise<unknown>;
+export type Event = (turn: Turn) => Promise<unknown>;
 
 const choose = <Thing>(things: readonly Thing[], choice: number): Thing | undefined => things[choice % things.length];
 
@@ -122,10 +125,7 @@ const commands = {
 
 const rareCommands = {
   pause: async ({ story, cluster }) => {
-    const isRecovering = cluster.view.operations.some(({ verb }) => verb === 'recover');
-    if (!isRefusal(await story.slipway(`pause cluster ${cluster.name}`)) && !isRecovering) {
-      cluster.judge.hold('pause', undefined, { isStrict: true });
-    }
+    if (!isRefusal(await story.slipway(`pause cluster ${cluster.name}`))) cluster.notePause();
   },
   resume: run((name) => `resume cluster ${name}`),
   'pause a rollout': onOwner(async ({ story, cluster }, { name, target }) => {
@@ -160,7 +160,8 @@ const rareCommands = {
   recover: run((name) => `recover cluster/${name}`),
 } satisfies Record<string, Event>;
 
-function simulate<O extends ClusterOperation>({ story }: Turn, operation: O, request: RequestOf<O>): Promise<unknown> {
+function simulate<O extends ClusterOperation>({ story, cluster }: Turn, operation: O, request: RequestOf<O>): Promise<unknown> {
+  cluster.isHarmed = true;
   story.note(`# ${operation} ${JSON.stringify({ ...request, cluster: undefined }).slice(0, 140)}`);
   return story.installation.world.call(operation, request);
 }
@@ -220,10 +221,11 @@ const surroundings = {
     const changes = [{ group, from, to: from > 2 ? from - 1 : from + 1, reason: 'load' }];
     story.note(`# the autoscaler wants ${JSON.stringify(changes)}`);
     cluster.isAutoscaled = true;
+    cluster.judge.protect([]);
     cluster.judge.allowDrains(2);
-    await story.installation.session.client
-      .getHandle(clusterWorkflowId(cluster.name))
-      .signal(autoscaleSignal, { uid: cluster.view.uid, changes });
+    await story.installation.toWorkflow(clusterWorkflowId(cluster.name), (workflow) =>
+      workflow.signal(autoscaleSignal, { uid: cluster.view.uid, changes }),
+    );
   },
 } satisfies Record<string, Event>;
 
@@ -232,6 +234,7 @@ function kubectl({ story, cluster }: Turn, command: string, change: Parameters<M
   story.note(`kubectl ${command}`);
   cluster.judge.allowDrains(Infinity);
   cluster.judge.release('cancel');
+  cluster.judge.protect([]);
   story.installation.mirrors.edit(cluster.name, change);
 }
 
@@ -288,13 +291,32 @@ const ofFleets = {
   'pause the fleet': ({ story }) => story.slipway(`pause fleet ${story.name}`),
   'cancel the fleet': ({ story }) => story.slipway(`cancel fleet ${story.name}`),
   'resume the fleet': ({ story }) => story.slipway(`resume fleet ${story.name}`),
-  "apply without the Fleet's file": async ({ story }) =>
-    story.fleet?.isComplete === false &&
-    story.slipway(`apply --reason ${story.commitId} -f ${story.clusters.map((cluster) => story.path(cluster)).join(' ')}`),
+  "apply without the Fleet's file": async ({ story }) => {
+    if (story.fleet?.isComplete !== false) return;
+    for (const cluster of story.clusters) cluster.asked = undefined;
+    await story.slipway(`apply --reason ${story.commitId} -f ${story.clusters.map((cluster) => story.path(cluster)).join(' ')}`);
+  },
 } satisfies Record<string, Event>;
 
-const ofInstallation = {
-  'the worker is killed': ({ story }) => story.installation.killWorker(),
+/** Commands whose effect only Slipway's memory keeps. */
+const remembered = {
+  'protect the cluster': run((name) => `annotate cluster/${name} slipway.dev/deletion-protection=true`),
+  'apply with data loss': async ({ story, cluster }) => {
+    const { stderr, code } = await story.commit(story.manifest, '--allow-data-loss');
+    if (code !== 0 || story.clusters.length > 1) return;
+    await story.look();
+    const machines = [...stderr.matchAll(/(\S+) is deleted with the data/g)].map(([, machine = '']) => machine);
+    cluster.agreement = { machines, operations: cluster.openOperations };
+  },
+  'apply production alone': async ({ story, choice }) => {
+    const { manifest, clusters } = story;
+    const [, production] = clusters;
+    if (production === undefined) return;
+    const larger = { ...manifest, pools: manifest.pools.map((pool) => ({ ...pool, replicas: pool.replicas + 1 + (choice % 2) })) };
+    const path = join(story.installation.home, `${production.name}.yaml`);
+    await writeFile(path, renderCluster(production.name, larger));
+    if (!isRefusal(await story.slipway(`apply -f ${path} --reason alone`))) production.asked = larger;
+  },
 } satisfies Record<string, Event>;
 
 export const events = {
@@ -305,7 +327,9 @@ export const events = {
   ...surroundings,
   ...ofKubectl,
   ...ofFleets,
-  ...ofInstallation,
+  ...remembered,
+  ...mishaps,
+  'CI creates another cluster': ({ story }: Turn) => story.createAnother(),
 };
 export type EventName = keyof typeof events;
 

@@ -14,12 +14,17 @@ export class FleetJudge {
   #doubt: string | undefined;
   /** True if production's change may have been sent before that rest. */
   #mayBeOnItsWay = false;
+  /** True if staging has fallen sick in its soak. */
+  #isSoakSpoilt = false;
 
   look(fleet: FleetView, production: ClusterView, { doubt, commitId, isAtRest }: Seen): void {
     const { id = '', reason } = production.operation ?? {};
     if (reason === commitId && !this.#seen.has(id) && !this.#mayBeOnItsWay) {
       if (this.#stop !== undefined) this.faults.push(`rule 4: ${id} began although the fleet was ${this.#stop}`);
       if (this.#doubt !== undefined && doubt !== undefined) this.faults.push(`rule 4: ${id} began although staging has ${doubt}`);
+    }
+    if (reason === commitId && !this.#seen.has(id) && this.#isSoakSpoilt) {
+      this.faults.push(`rule 7: ${id} began although staging fell sick in a soak that Slipway slept through`);
     }
     for (const operation of [{ id }, ...production.operations]) this.#seen.add(operation.id);
     const isStopped = ['Stopped', 'Paused', 'Cancelled'].includes(fleet.phase);
@@ -33,12 +38,24 @@ export class FleetJudge {
       fleet.wave === 'production' && fleet.phase !== 'WaitingForApproval' && (this.#mayBeOnItsWay || isStopped || !wasInDoubt);
   }
 
+  spoilSoak(): void {
+    this.#isSoakSpoilt = true;
+  }
+
+  /** An older store lacks the stops that came after it. */
+  forget(): void {
+    this.resume();
+    this.changeManifest();
+  }
+
   resume(): void {
     this.#stop = undefined;
+    this.#isSoakSpoilt = false;
   }
 
   changeManifest(): void {
     if (this.#stop === 'Stopped') this.#stop = undefined;
     this.#doubt = undefined;
+    this.#isSoakSpoilt = false;
   }
 }

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
+import { endpointAnswers } from '../../../simulator/rules/endpoint.ts';
 import type { StoryCluster } from './story-cluster.ts';
 import { isRefusal, type Story } from './story.ts';
 import { serving } from './world.ts';
@@ -16,11 +17,23 @@ function actions(next: readonly string[]): readonly string[] {
   return commands.filter((command) => !/^(?:describe|get|status|logs|host list|backup list|cancel)\b/.test(command));
 }
 
-/** Returns the commands that `describe` advises, for each wait. */
-async function adviceFor({ installation }: Story, { name }: StoryCluster): Promise<readonly (readonly string[])[]> {
-  const { code, stdout } = await installation.slipway(['describe', 'cluster', name, '-o', 'json']);
+/**
+ * Returns the commands that `describe` advises, for each wait.
+ * @throws if it advises to recover a cluster that works, or asks for an agreement that it has got
+ */
+export async function adviceFor({ installation }: Story, cluster: StoryCluster): Promise<readonly (readonly string[])[]> {
+  const didWork = endpointAnswers(cluster.simulated);
+  const { code, stdout } = await installation.slipway(['describe', 'cluster', cluster.name, '-o', 'json']);
   if (code !== 0) return [[]];
   const { waits } = description.parse(JSON.parse(stdout));
+  const advised = actions(waits.flatMap(({ next }) => next));
+  if (didWork && endpointAnswers(cluster.simulated) && advised.some((command) => command.startsWith('recover'))) {
+    throw new Error(`rule 7: Slipway advises to recover ${cluster.name}, whose API works`);
+  }
+  const agreed = cluster.isAtRest && cluster.agreement?.operations === cluster.openOperations ? cluster.agreement.machines : [];
+  const again = agreed.find((machine) => advised.includes(`delete machine ${machine} --allow-data-loss`));
+  if (again !== undefined) throw new Error(`rule 7: the agreement to lose the data on ${again} is forgotten`);
+  if (waits.some(({ kind }) => kind === 'MovedOn')) return waits.filter(({ kind }) => kind === 'MovedOn').map(({ next }) => actions(next));
   // Nobody retries an operation below the line that everything waits for etcd's majority.
   return waits.map(({ kind, next }) => (kind === 'Blocked' && waits[0]?.kind === 'QuorumLost' ? [] : actions(next)));
 }
@@ -32,7 +45,7 @@ async function adviceFor({ installation }: Story, { name }: StoryCluster): Promi
 export async function followAdviceOnce(story: Story, choice: number): Promise<'followed' | 'waits' | 'done'> {
   let isWaiting = false;
   for (const cluster of story.clusters) {
-    const { version } = cluster;
+    const [{ version }, askedAt] = [cluster, Date.now()];
     const waits = await adviceFor(story, cluster);
     const advised = waits.filter(({ length }) => length > 0);
     const ways = advised[choice % advised.length] ?? [];
@@ -43,19 +56,34 @@ export async function followAdviceOnce(story: Story, choice: number): Promise<'f
     const flag = isRefusal(ended) ? /--force|--allow-data-loss/.exec(ended.stderr)?.[0] : undefined;
     if (flag !== undefined) ended = await story.slipway(`${command} ${flag}`);
     if (command.startsWith('apply') && !isRefusal(ended)) cluster.asked = story.manifest;
+    if (command.startsWith('adopt') && !isRefusal(ended)) await catchUp(story, cluster);
     await story.look();
-    if (isRefusal(ended) && cluster.version === version) throw new Error(`rule 5: Slipway refuses its own advice\n${ended.stderr}`);
+    const isUnchanged = cluster.version === version && cluster.isManaged && story.installation.isCalmSince(askedAt);
+    if (isRefusal(ended) && isUnchanged) throw new Error(`rule 5: Slipway refuses its own advice\n${ended.stderr}`);
+    return 'followed';
+  }
+  if (story.isBehind && !isWaiting) {
+    await applyNewest(story);
     return 'followed';
   }
   const next = actions(story.fleet?.next ?? []);
   if (next[0] === undefined) return isWaiting || story.fleet?.isComplete === false ? 'waits' : 'done';
   if (isWaiting) return 'waits';
-  if (next[0].startsWith('apply')) await applyToFleet(story);
+  if (next[0].startsWith('apply')) await applyNewest(story);
   else await story.slipway(next[0]);
   return 'followed';
 }
 
-async function applyToFleet(story: Story): Promise<void> {
+/** An adoption of a cluster that has moved on leaves it paused, so that a person can apply the newest manifest first. */
+async function catchUp(story: Story, cluster: StoryCluster): Promise<void> {
+  cluster.forget();
+  story.fleetJudge.forget();
+  story.isBehind = true;
+  await story.look();
+  await applyNewest(story);
+}
+
+async function applyNewest(story: Story): Promise<void> {
   const { stderr } = await story.commit(story.manifest, '--force');
   const version = /(?:To keep its version, write|finish the upgrade, by slipway apply of) (v[\d.]+\d)/.exec(stderr)?.[1];
   if (version !== undefined) await story.commit({ ...story.manifest, version }, '--force');
@@ -72,7 +100,7 @@ async function followAdvice(story: Story, firstChoice: number): Promise<void> {
     changedAt = Math.max(changedAt, Math.min(story.unansweredAt, startedAt + 4 * patienceMs));
     // After one free choice the person takes the first advice, which is meant to be the most useful.
     const result = await followAdviceOnce(story, commands === 0 ? firstChoice : 0);
-    if (result === 'done' && (await story.look()) && story.clusters.every(isWell)) return;
+    if (result === 'done' && (await story.look()) && [...story.clusters, ...story.others].every(isWell)) return;
     if (result === 'followed' && ((commands += 1) > mostCommands || (commands > 3 && new Set(story.commands.slice(-4)).size === 1))) {
       throw new Error('rule 5: the advice does not lead out');
     }
@@ -85,9 +113,11 @@ async function followAdvice(story: Story, firstChoice: number): Promise<void> {
   }
 }
 
-function isWell({ view, simulated, isMirrored }: StoryCluster): boolean {
+function isWell(cluster: StoryCluster): boolean {
+  if (!cluster.isManaged || cluster.view.operations.length > 0) return false;
+  const { simulated, isMirrored } = cluster;
   const isSick = simulated.machines.some(({ power }) => !power.on) || simulated.nodes.some(({ conditions = [] }) => conditions.length > 0);
-  return view.operations.length === 0 && isMirrored && !isSick && serving(simulated).length === simulated.machines.length;
+  return isMirrored && !isSick && serving(simulated).length === simulated.machines.length;
 }
 
 /** Ends a story: the advice must lead to what was last asked for. */

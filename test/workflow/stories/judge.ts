@@ -38,6 +38,8 @@ export class Judge {
   #planned = 0;
   #backedUpVersions: readonly string[] = [];
   #isRecovering = false;
+  /** Machines that the cluster has got since the copy that was put back, until a person asks for a change. */
+  #gained: readonly SimulatedMachine[] = [];
 
   witness({ operation, before, after }: Deed): void {
     if (operation === 'takeSnapshot') {
@@ -58,6 +60,12 @@ export class Judge {
     if (without(after.machines, before.machines).length > 0 && this.#holds.get('pause')?.spare !== undefined) {
       this.faults.push('rule 3: a Machine was made in a paused cluster');
     }
+    for (const made of without(after.machines, before.machines)) {
+      const newer = this.#gained.filter(({ owner }) => owner === made.owner);
+      if (newer.length > 0 && newer.every(({ version }) => version > made.version)) {
+        this.faults.push(`rule 7: ${made.name} was made at ${made.version}, from a state that was put back`);
+      }
+    }
     for (const machine of operation === 'restartMachine' ? [] : without(serving(before), serving(after))) {
       const holds = [...this.#holds.values()].filter(({ covers, spare }) => spare !== undefined && covers(machine));
       this.#taken.push({ machine, left: serving(after).filter(isWorker).length, holds });
@@ -65,14 +73,20 @@ export class Judge {
   }
 
   /** Judges the Machines that were taken so far. It reads the cluster afterwards, because lower replicas may explain them. */
-  async look(read: () => Promise<ClusterView>): Promise<void> {
-    const taken = this.#taken.splice(0);
-    this.#noteReplicas(await read());
+  async look(read: () => Promise<ClusterView | undefined>): Promise<void> {
+    const count = this.#taken.length;
+    const view = await read();
+    if (view === undefined) return;
+    const taken = this.#taken.splice(0, count);
+    this.#noteReplicas(view);
     for (const { machine, left, holds } of taken) {
       const isExcused = this.#excused.has(machine.name);
       // Calls `covers` again, because `witness` used an older view. A rollout pause ends when its MachineDeployment is dropped.
       for (const hold of holds) if (hold.covers(machine) && (hold.isStrict || !isExcused)) hold.taken.push(machine.name);
       if (isExcused) continue;
+      if (this.#gained.some(({ name }) => name === machine.name)) {
+        this.faults.push(`rule 7: ${machine.name} was drained, which the cluster has got since the copy that was put back`);
+      }
       if ((this.#planned -= 1) < 0) this.faults.push(`rule 3: no plan has shown the drain of ${machine.name}`);
       const needed = this.#fewestWorkers - this.#maxUnavailable;
       if (isWorker(machine) && left < needed) {
@@ -121,6 +135,11 @@ export class Judge {
   /** Ends the holds whose names begin so. */
   release(...beginnings: readonly string[]): void {
     for (const name of this.#holds.keys()) if (beginnings.some((each) => name.startsWith(each))) this.#holds.delete(name);
+  }
+
+  /** Forbids to take these Machines back. */
+  protect(gained: readonly SimulatedMachine[]): void {
+    this.#gained = gained;
   }
 
   /** Lets a Machine go. If it recovers or returns, its replacement may go instead. */

@@ -23,9 +23,14 @@ export class MirrorTable {
 
   change(cluster: string, change: (stored: Stored) => Partial<Stored>): void {
     this.#database.exec('BEGIN IMMEDIATE');
-    const stored = this.read(cluster);
-    this.#database.prepare('REPLACE INTO mirrors VALUES (?, ?)').run(cluster, JSON.stringify({ ...stored, ...change(stored) }));
-    this.#database.exec('COMMIT');
+    try {
+      const stored = this.read(cluster);
+      this.#database.prepare('REPLACE INTO mirrors VALUES (?, ?)').run(cluster, JSON.stringify({ ...stored, ...change(stored) }));
+      this.#database.exec('COMMIT');
+    } finally {
+      // The worker's write fails while its disk is full.
+      if (this.#database.isTransaction) this.#database.exec('ROLLBACK');
+    }
   }
 
   /** Changes the objects for which `edit` returns another one, as kubectl would. */

@@ -4,18 +4,19 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { howMany, isFull, seed as randomSeed } from '../../how-many.ts';
 import { startInstallation } from './installation.ts';
-import { anyStoryEndsRight } from './tell-story.ts';
+import { anyStoryEndsRight, mishapOf, tally } from './tell-story.ts';
 
-/** Temporal's server keeps all histories in memory, where its SQLite fails to allocate more after about 470 stories. */
-const count = Number(process.env['SLIPWAY_TEST_STORIES'] ?? howMany(3, 250));
+const count = Number(process.env['SLIPWAY_TEST_STORIES'] ?? howMany(3, 300));
 /** `npm test` always tells the same stories, because a random one may wait for minutes. */
 const firstSeed = isFull || 'SLIPWAY_TEST_SEED' in process.env ? randomSeed : 1006;
 const sideBySide = 10;
 const output = join(import.meta.dirname, '../../../test-output/stories');
 
 test(`${count} random stories end right (seed ${firstSeed})`, { timeout: (10 + count) * 60_000 }, async () => {
-  await using installation = await startInstallation(Math.min(4, Math.ceil(count / 3)));
-  const seeds = Array.from({ length: count }, (_, index) => firstSeed + index).values();
+  const allSeeds = Array.from({ length: count }, (_, index) => firstSeed + index);
+  const hasMishaps = allSeeds.some((seed) => mishapOf(seed).length > 0);
+  await using installation = await startInstallation(Math.min(4, Math.ceil(count / 3)), { hasMishaps });
+  const seeds = allSeeds.values();
   const failures: string[] = [];
   const lane = async (): Promise<void> => {
     for (const seed of seeds) {
@@ -30,5 +31,7 @@ test(`${count} random stories end right (seed ${firstSeed})`, { timeout: (10 + c
     }
   };
   await Promise.all(Array.from({ length: sideBySide }, lane));
+  const lines = [...tally].map(([event, { times, stories }]) => `${event}: ${times} times, in ${stories} stories\n`);
+  if (isFull) process.stderr.write(lines.toSorted().join(''));
   expect(failures).toEqual([]);
 });

@@ -3,12 +3,20 @@ import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { runningSteps } from '../../../domain/state/plan-parts.ts';
 import { viewCluster, type ClusterView } from '../../../domain/status/cluster-view.ts';
 import type { SimulatedCluster } from '../../../simulator/rules/state.ts';
-import type { Installation } from './installation.ts';
+import type { Installation, Part } from './installation.ts';
 import { Judge } from './judge.ts';
 import { checkedObject, type Manifest, plainManifest } from './manifest.ts';
 import { plannedOperations } from '../../../domain/state/operations-of.ts';
 import { isStopped } from '../../../domain/state/operation.ts';
 import { isDeepStrictEqual } from 'node:util';
+import { planChangedError } from '../../../domain/plan/agreed-plan.ts';
+import { noSafeStepError } from '../../../domain/plan/beside-blocked.ts';
+import { withData, without } from './world.ts';
+
+/** How long a cluster may lack a workflow. */
+const unmanagedMs = 30_000;
+/** Errors of operations that only Slipway's own mishaps can cause. */
+const ownErrors = /Store|RecordConflict|StepTerminated|StepUnderWay|SecretNotFound|HEARTBEAT|EFBIG/;
 
 /** A cluster of a story. It reads the workflow's state only to know when steps run; the judge gets what a user sees. */
 export class StoryCluster {
@@ -24,7 +32,14 @@ export class StoryCluster {
   keepsMachines = false;
   /** True once a volume was bound. */
   hasData = false;
+  /** True once a fault has hit the cluster, which may stop its operations. */
+  isHarmed = false;
+  /** The Machines whose data a person has given up, and the operations that were open then. */
+  agreement: { readonly machines: readonly string[]; readonly operations: string } | undefined;
   readonly #installation: Installation;
+  /** The simulated cluster when the home was copied. */
+  #copied: SimulatedCluster | undefined;
+  #unmanagedSince: number | undefined;
   #state: ClusterState | undefined;
 
   constructor(installation: Installation, name: string) {
@@ -48,21 +63,73 @@ export class StoryCluster {
     return this.#state?.version;
   }
 
+  get isManaged(): boolean {
+    return this.#state !== undefined && this.#unmanagedSince === undefined;
+  }
+
+  /** Returns the state, or undefined while the cluster has no workflow. */
+  async #read(): Promise<ClusterState | undefined> {
+    const state = await findCluster(this.#installation.session, this.name);
+    const since = this.#unmanagedSince ?? Date.now();
+    this.#unmanagedSince = state === undefined ? since : undefined;
+    if (state !== undefined || Date.now() - since < unmanagedMs || !this.#installation.isCalmSince(Date.now() - unmanagedMs)) return state;
+    throw new Error(
+      `rule 7: ${this.name} ${this.#installation.world.find(this.name) === undefined ? 'was deleted' : 'is left without a workflow'}`,
+    );
+  }
+
   async look(): Promise<void> {
     const before = this.version;
+    this.isAtRest = false;
     await this.judge.look(async () => {
-      this.#state = await findCluster(this.#installation.session, this.name);
+      this.#state = (await this.#read()) ?? this.#state;
       // Machines that hold data are upgraded in place.
       if (this.hasData && this.#state?.desired.controlPlane.version !== plainManifest.version) this.keepMachines();
-      return this.view;
+      return this.isManaged ? this.view : undefined;
     });
-    if (this.#state === undefined) return;
+    if (this.#state === undefined || !this.isManaged) return;
+    this.#judgeStops();
     if (this.#state.desired.mirror !== undefined && this.#state.infrastructureReady) this.#showNodes();
     const { operations, rollout } = this.view;
     const isHeld = (this.#state.paused ?? this.#state.holdUps) !== undefined || plannedOperations(this.#state).some(isStopped);
     const isIdle = runningSteps(this.#state).length === 0;
     this.isAtRest = isIdle && (operations.length === 0 || (isHeld && before === this.version));
     if (this.isAtRest) this.judge.rest(this.simulated, { isWhole: operations.length === 0 && rollout === null && !isHeld });
+  }
+
+  /** Only a fault of the cluster, or a plan that no longer fits, may stop an operation. */
+  #judgeStops(): void {
+    for (const { id, phase, evidence } of this.view.operations) {
+      const why = `${evidence?.error}: ${evidence?.message}`;
+      const isExplained = this.isHarmed ? !ownErrors.test(why) : [planChangedError, noSafeStepError].includes(evidence?.error ?? '');
+      if (phase === 'Undoing' || (phase === 'Blocked' && !isExplained)) this.judge.faults.push(`rule 7: ${id} is ${phase} by ${why}`);
+    }
+  }
+
+  /** The IDs of the open operations. */
+  get openOperations(): string {
+    return this.view.operations.map(({ id }) => id).join();
+  }
+
+  noteCopy(): void {
+    this.#copied = this.#installation.world.find(this.name);
+  }
+
+  /** An older home lacks the wishes that came after it. What they have done to the cluster must stay. */
+  notePutBack(part: Part): void {
+    if (part !== 'home' || this.#copied === undefined) return;
+    this.forget();
+    this.judge.protect(without(this.simulated.machines, this.#copied.machines));
+  }
+
+  forget(): void {
+    this.asked = this.agreement = undefined;
+    this.judge.release('');
+  }
+
+  /** Notes a confirmed pause. It does not hold a recovery that has begun. */
+  notePause(): void {
+    if (!this.view.operations.some(({ verb }) => verb === 'recover')) this.judge.hold('pause', undefined, { isStrict: true });
   }
 
   #showNodes(): void {
@@ -105,6 +172,7 @@ export class StoryCluster {
     const named = /^(?:delete machine|remediate|breakfix \w+) (\S+)/.exec(command)?.[1];
     if (named !== undefined) judge.excuse(named);
     if (named !== undefined && command.includes('--allow-data-loss')) judge.giveUpData(named);
+    if (/^apply.*--allow-data-loss/.test(command)) for (const machine of withData(this.simulated)) judge.giveUpData(machine);
     if (/^(?:apply|rollout)/.test(command)) judge.allowCanaries();
     if (command.startsWith('recover')) judge.beginRecovery();
     if (/^recover|^rollout undo|--abort/.test(command)) this.asked = undefined;
@@ -113,6 +181,7 @@ export class StoryCluster {
 
   /** Tells the judge what the plan of an accepted command has shown. */
   accept(command: string, output: string): void {
+    if (/^(?:apply|scale|rollout|recover|host patch|(?:resume|approve) fleet)|--abort/.test(command)) this.judge.protect([]);
     const drains = output.match(/^ *[-~] \S+(?: \d+\))? {2}/gm)?.length ?? 0;
     // Such a plan says that it cannot show all steps, and a retry accepts a plan that has changed.
     const isOpenEnded = /(?<!first) waits?: /.test(output) || /--retry|^resume fleet/.test(command);

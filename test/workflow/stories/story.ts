@@ -3,11 +3,10 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { exitCodeOf } from '../../../cli/exit-codes.ts';
-import { ClusterUnreadableError, NoWorkerError, NotFoundError, onlyFor } from '../../../client/errors.ts';
-import { fetchFleet } from '../../../client/fleet/ask-fleet.ts';
+import { CliError, ClusterUnreadableError, NoWorkerError } from '../../../client/errors.ts';
 import type { FleetView } from '../../../domain/fleet/view-fleet.ts';
 import { FleetJudge } from './fleet-judge.ts';
-import type { Installation } from './installation.ts';
+import type { Installation, Listener, Part, Terminal } from './installation.ts';
 import { plainManifest, renderCluster, renderFleet, type Manifest } from './manifest.ts';
 import { StoryCluster } from './story-cluster.ts';
 import type { Ended } from './terminal-thread.ts';
@@ -28,8 +27,11 @@ const addedFlags = [
 
 let count = 0;
 
+/** Ends a story whose clusters are newer than the store that was put back. Their keys are lost, so Slipway cannot manage them. */
+export class ForgottenError extends Error {}
+
 /** One cluster or a small fleet, with its files and with all that was done to it. */
-export class Story {
+export class Story implements Listener {
   readonly name = `s${(count += 1)}`;
   readonly installation: Installation;
   readonly clusters: readonly [StoryCluster, ...StoryCluster[]];
@@ -43,8 +45,19 @@ export class Story {
   fleet: FleetView | undefined;
   /** When the worker last failed to answer. */
   unansweredAt = 0;
+  readonly fleetJudge = new FleetJudge();
+  /** Clusters that CI creates beside the story's own. */
+  others: StoryCluster[] = [];
+  /** The events of this story, and the mishaps of the others that it has met. */
+  readonly met: string[] = [];
+  /** True if an older store may lack the newest manifest. */
+  isBehind = false;
+  /** Lets go of the answer that Slipway is waiting for. */
+  endWait: (() => void) | undefined;
   readonly #opening: Opening;
-  readonly #fleetJudge = new FleetJudge();
+  #hasBegun = false;
+  #isInCopy = false;
+  #isForgotten = false;
   readonly #startedAt = Date.now();
 
   constructor(installation: Installation, opening: Opening) {
@@ -54,6 +67,26 @@ export class Story {
     this.clusters = fleet === undefined ? [cluster('lab')] : [cluster('staging'), cluster('prod')];
     this.manifest = this.earlier = { ...plainManifest, ...settings };
     this.#opening = opening;
+    installation.listeners.add(this);
+  }
+
+  meet(mishap: string): void {
+    this.met.push(`met: ${mishap}`);
+    this.note(`# to all stories: ${mishap}`);
+  }
+
+  noteCopy(): void {
+    this.#isInCopy = this.#hasBegun;
+    for (const cluster of this.clusters) cluster.noteCopy();
+  }
+
+  notePutBack(part: Part): void {
+    if (part === 'database') return;
+    this.others = [];
+    this.isBehind = true;
+    this.fleetJudge.forget();
+    if (!this.#isInCopy && this.commands.length > 0) this.#isForgotten = true;
+    for (const cluster of this.clusters) cluster.notePutBack(part);
   }
 
   /** Returns the path of a cluster's file, or of the folder with all files. */
@@ -65,13 +98,26 @@ export class Story {
     const { fleet } = this.#opening;
     await mkdir(this.path());
     await this.#write(this.manifest);
-    for (const cluster of this.clusters) await this.must(`apply -f ${this.path(cluster)} --on-failure block`);
+    for (const cluster of this.clusters) await this.must(`apply -f ${this.path(cluster)} --on-failure undo`);
     while (!(await this.settle()));
+    this.#hasBegun = true;
     if (fleet !== undefined) {
       await writeFile(join(this.path(), 'fleet.yaml'), renderFleet(this.name, { approval: fleet === 'approval' }));
     }
     for (const cluster of this.clusters) this.#noteApplied(cluster);
     await this.look();
+  }
+
+  /** Begins the create of another cluster, whose Nodes need some seconds to start. Only an older command may be refused. */
+  async createAnother(older?: Terminal): Promise<void> {
+    const other = new StoryCluster(this.installation, `${this.name}-other${this.commands.length}`);
+    const path = join(this.installation.home, `${other.name}.yaml`);
+    await writeFile(path, renderCluster(other.name, { ...plainManifest, pools: [{ name: 'a', replicas: 1, template: 300_000 }] }));
+    const { code, stderr } = await (older ?? this.installation.slipway)(['apply', '-f', path, '--yes', '--detach', '--on-failure=undo']);
+    this.note(`slipway apply -f ${path}   # ${code}: ${/^Error.*/m.exec(stderr)?.[0] ?? ''}`);
+    if (code === 0) this.others.push(other);
+    else if (older !== undefined && code === exitCodeOf('noWorker'))
+      throw new Error('rule 7: an older command is refused without the reason');
   }
 
   note(line: string): void {
@@ -81,14 +127,14 @@ export class Story {
   }
 
   /** Runs a command as a person would. A refusal is no fault, but a crash is. */
-  async slipway(command: string): Promise<Ended> {
+  async slipway(command: string, terminal: Terminal = this.installation.slipway): Promise<Ended> {
     this.commands.push(command);
     const named = this.clusters.filter(({ name }) => command.includes(name));
     const concerned = named.length > 0 ? named : this.clusters;
     for (const cluster of concerned) cluster.announce(command);
-    if (command.startsWith('resume fleet')) this.#fleetJudge.resume();
+    if (command.startsWith('resume fleet')) this.fleetJudge.resume();
     const flags = addedFlags.filter(([pattern]) => pattern.test(command)).map(([, flag]) => flag);
-    const ended = await this.installation.slipway([command, ...flags].join(' ').split(' '));
+    const ended = await terminal([command, ...flags].join(' ').split(' '));
     const { code, stderr } = ended;
     const isAccepted = !isRefusal(ended);
     const answer = isAccepted ? stderr.split('\n').findLast((line) => /^(?:cluster|fleet|✓)/.test(line)) : /^Error.*/m.exec(stderr)?.[0];
@@ -100,7 +146,7 @@ export class Story {
 
   async must(command: string): Promise<void> {
     const { code, stderr } = await this.slipway(command);
-    if (code !== 0) throw new Error(stderr);
+    if (code !== 0) throw new (this.#isForgotten ? ForgottenError : Error)(stderr);
   }
 
   /** Commits a manifest, and lets CI apply it. A commit that is refused is taken out again. */
@@ -115,7 +161,7 @@ export class Story {
       judge.allowUnavailable(manifest.maxUnavailable * Math.max(manifest.pools.length, this.manifest.pools.length));
     }
     if (isChanged) this.#allowOvertaking();
-    if (isChanged || flags.includes('--force')) this.#fleetJudge.changeManifest();
+    if (isChanged || flags.includes('--force')) this.fleetJudge.changeManifest();
     const ended = await this.slipway(`apply -f ${this.path(isFleet ? undefined : this.clusters[0])} --reason ${commitId} ${flags}`.trim());
     if (isFleet && (this.fleet !== undefined || (isChanged && !isRefusal(ended)))) {
       // Another story may have killed the worker.
@@ -131,6 +177,7 @@ export class Story {
       await this.#write(this.manifest);
       return ended;
     }
+    this.isBehind = false;
     if (isChanged) [this.earlier, this.manifest, this.commitId] = [this.manifest, manifest, commitId];
     // A fleet's cluster gets its manifest at an unknown time, so people's commands may come before or after it.
     for (const cluster of this.clusters) cluster.asked = undefined;
@@ -168,9 +215,10 @@ export class Story {
   }
 
   async #readFleet(): Promise<void> {
-    this.fleet = await fetchFleet(this.installation.session, this.name, Number.MAX_SAFE_INTEGER).catch(
-      onlyFor(NotFoundError, () => undefined),
-    );
+    // Asks through the command, because this process cannot talk to a newer worker.
+    const { code, stdout, stderr } = await this.installation.slipway(['status', 'fleet', this.name, '-o', 'json']);
+    if (stdout === '' && code !== exitCodeOf('notFound')) throw new NoWorkerError({ what: stderr });
+    this.fleet = stdout === '' ? undefined : JSON.parse(stdout);
   }
 
   /**
@@ -180,22 +228,34 @@ export class Story {
   async look(): Promise<boolean> {
     const [staging, production] = this.clusters;
     const before = JSON.stringify(this.fleet);
+    await this.installation.untilUp();
+    if (this.#isForgotten) await this.#endForgotten();
+    const askedAt = Date.now();
     try {
       if (this.fleet !== undefined) await this.#readFleet();
-      for (const cluster of this.clusters) await cluster.look();
+      for (const cluster of [...this.clusters, ...this.others]) await cluster.look();
     } catch (error) {
-      // Another story may have killed the worker.
-      if (!(error instanceof NoWorkerError || error instanceof ClusterUnreadableError)) throw error;
+      const isSilent = error instanceof NoWorkerError || error instanceof ClusterUnreadableError;
+      if (!isSilent && !(error instanceof CliError && !this.installation.isCalmSince(askedAt))) throw error;
       this.unansweredAt = Date.now();
       return false;
     }
+    if (!this.clusters.every(({ isManaged }) => isManaged)) return false;
     const isAtRest = this.clusters.every((cluster) => cluster.isAtRest) && before === JSON.stringify(this.fleet) && !this.#isFleetMoving();
     if (this.fleet !== undefined && production !== undefined) {
-      this.#fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), commitId: this.commitId, isAtRest });
+      this.fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), commitId: this.commitId, isAtRest });
     }
-    const [fault] = [...this.clusters.flatMap(({ judge }) => judge.faults), ...this.#fleetJudge.faults];
+    const [fault] = [...this.clusters, ...this.others].flatMap(({ judge }) => judge.faults).concat(this.fleetJudge.faults);
     if (fault !== undefined) throw new Error(fault);
     return isAtRest;
+  }
+
+  /** Gives Slipway some seconds in which it must not delete the clusters that its store lacks. */
+  async #endForgotten(): Promise<never> {
+    const existing = () => this.clusters.filter(({ name }) => this.installation.world.find(name) !== undefined).length;
+    const before = existing();
+    await delay(5000);
+    throw existing() < before ? new Error('rule 7: a cluster was deleted that the store has forgotten') : new ForgottenError();
   }
 
   /** True if the fleet is about to begin a cluster or to end a wave. */
@@ -225,9 +285,10 @@ export class Story {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const { name } of this.clusters) {
+    this.installation.listeners.delete(this);
+    for (const { name } of [...this.clusters, ...this.others]) {
       this.installation.world.witnesses.delete(name);
-      await this.installation.slipway(['delete', 'cluster', name, '--yes', '--detach']);
+      await this.installation.remove(name);
     }
   }
 }

@@ -1,12 +1,21 @@
 import * as fc from 'fast-check';
 import { eventNames, events, type EventName } from './events.ts';
-import { finish } from './follow-advice.ts';
+import { adviceFor, finish } from './follow-advice.ts';
 import type { Installation } from './installation.ts';
 import { plainManifest } from './manifest.ts';
-import { Story, type Opening } from './story.ts';
+import { ForgottenError, Story, type Opening } from './story.ts';
 
-/** An event with its random number. `at once`: the next event does not wait for the clusters to rest. */
-export type Line = readonly [event: EventName, choice?: number, pace?: 'at once'];
+/**
+ * An event with its random number. `at once`: the next event does not wait for the clusters to rest. `in a wait`: it comes while the
+ * cluster's workflow waits for an answer of the simulator.
+ */
+export type Line = readonly [event: EventName, choice?: number, pace?: 'at once' | 'in a wait'];
+
+/** Calls that the loop of a cluster's workflow waits for: when it observes the cluster, and when it names new Machines. */
+const awaited = ['listComponents', 'listMembers', 'claimPorts'] as const;
+
+/** For each kind of event: how often it has happened, and in how many stories that have ended. */
+export const tally = new Map<string, { readonly times: number; readonly stories: number }>();
 
 export function toCommand(line: Line): fc.AsyncCommand<object, Story> {
   const [event, choice = 0, pace] = line;
@@ -16,8 +25,14 @@ export function toCommand(line: Line): fc.AsyncCommand<object, Story> {
     async run(_model, story) {
       story.note(`# ${event}`);
       const [first, second = first] = story.clusters;
-      await events[event]({ story, cluster: choice < 9 ? first : second, choice });
+      const [cluster, { endWait }] = [choice < 9 ? first : second, story];
+      story.met.push(event, ...(endWait === undefined ? [] : ['an event in a wait of the loop']));
+      const act = () => events[event]({ story, cluster, choice }).finally(endWait);
+      story.endWait = undefined;
+      if (pace !== 'in a wait') await act();
+      else story.endWait = await story.installation.world.catchWaiting(cluster.simulated.uid, awaited[choice % 3] ?? awaited[0], act);
       await (pace === undefined ? story.settle() : story.look());
+      if (story.isBehind) await adviceFor(story, cluster);
     },
   };
 }
@@ -32,29 +47,75 @@ export async function tellStory(
   commands: Iterable<fc.AsyncCommand<object, Story>>,
   lastChoice = 0,
 ): Promise<void> {
-  await using story = new Story(installation, opening);
+  while (!(await tellOnce(new Story(installation, opening), commands, lastChoice)));
+}
+
+/** Returns false if the story has to be told again, because an older store has forgotten its clusters. */
+async function tellOnce(begun: Story, commands: Iterable<fc.AsyncCommand<object, Story>>, lastChoice: number): Promise<boolean> {
+  await using story = begun;
   try {
     await story.begin();
     await fc.asyncModelRun(() => ({ model: {}, real: story }), commands);
     await finish(story, lastChoice);
     await events['apply unchanged']({ story, cluster: story.clusters[0], choice: 0 });
+    return true;
   } catch (cause) {
+    if (cause instanceof ForgottenError) {
+      story.met.push('forgotten by an older store, and told again');
+      return false;
+    }
     const looks = [
-      ...story.clusters.flatMap(({ name }) => [`get operations --cluster ${name} -o wide`, `describe cluster ${name}`]),
+      ...[...story.clusters, ...story.others].flatMap(({ name }) => [
+        `get operations --cluster ${name} -o wide`,
+        `describe cluster ${name}`,
+      ]),
       `history fleet ${story.name}`,
     ];
-    const results = await Promise.all(looks.map((command) => installation.slipway(command.split(' '))));
+    const results = await Promise.all(looks.map((command) => story.installation.slipway(command.split(' '))));
     const shown = results.map(({ stdout, stderr }) => stdout + stderr);
     throw new Error([String(cause), ...story.transcript, ...shown].join('\n'), { cause });
+  } finally {
+    for (const [event, { length }] of Map.groupBy(story.met, (each) => each)) {
+      const { times = 0, stories = 0 } = tally.get(event) ?? {};
+      tally.set(event, { times: times + length, stories: stories + 1 });
+    }
   }
 }
 
 const sometimes = <Value>(usual: Value, ...others: Value[]) =>
   fc.oneof({ withCrossShrink: true }, { arbitrary: fc.constant(usual), weight: 3 }, fc.constantFrom(...others));
 
+/** The mishaps of the installation in the order in which stories get them, each with the events that lead to it. */
+const mishaps: readonly (readonly Line[])[] = [
+  [['CI creates another cluster', 0, 'at once'], ['a newer worker starts']],
+  [['the home is copied', 0, 'at once'], ['an older home is put back']],
+  [['CI creates another cluster', 0, 'at once'], ['the disk is full']],
+  [['CI creates another cluster', 0, 'at once'], ['the database is lost']],
+  [['the home is copied', 0, 'at once'], ['an older store is put back']],
+  [['change a pool', 0, 'at once'], ['Slipway sleeps']],
+  [['the home is copied', 0, 'at once'], ['an older database is put back']],
+  [['CI creates another cluster', 0, 'at once'], ['the worker is killed']],
+];
+
+/** Returns the mishap of every tenth story. It hits all stories that run. */
+export function mishapOf(seed: number): readonly Line[] {
+  return (seed % 10 === 3 && mishaps[Math.floor(seed / 10) % mishaps.length]) || [];
+}
+
+/** Puts a mishap among a story's events. Two of them come between a copy and its return. */
+function withMishap<Command>(
+  commands: readonly Command[],
+  [lead, mishap]: readonly Command[],
+  at: number,
+  gap: number,
+): readonly Command[] {
+  if (lead === undefined || mishap === undefined) return commands;
+  return commands.toSpliced(at + gap, 0, mishap).toSpliced(Math.min(at, commands.length), 0, lead);
+}
+
 /**
  * Returns the property that a random story ends right. Its seed chooses a fifth of the rarer events, because few kinds of events meet each
- * other more often than many. A killed worker hits all stories that run, so few have one.
+ * other more often than many.
  */
 export function anyStoryEndsRight(installation: Installation, seed: number) {
   const [others = []] = fc.sample(fc.shuffledSubarray([...eventNames.others], { minLength: 8, maxLength: 8 }), {
@@ -62,20 +123,24 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
     numRuns: 1,
     unbiased: true,
   });
-  const [isFleet, hasMirror] = [seed % 3 === 0, seed % 10 === 5];
+  const mishap = mishapOf(seed);
+  const has = (event: EventName): boolean => mishap.some(([name]) => name === event);
+  const [isFleet, hasMirror, isSlow] = [seed % 3 === 0 || has('Slipway sleeps'), seed % 10 === 5, seed % 5 === 4];
   const names = [
     ...eventNames.common,
     ...others,
     ...(seed % 2 === 0 ? eventNames.costly : []),
     ...(isFleet ? eventNames.ofFleets : []),
     ...(hasMirror ? eventNames.ofKubectl : []),
-    ...(seed % 97 === 0 ? (['the worker is killed'] as const) : []),
+    ...(seed % 4 === 1 ? (['the workflow is terminated', 'protect the cluster', 'a Machine loses power'] as const) : []),
+    ...(isSlow && !isFleet ? (['a volume is bound', 'apply with data loss', 'pause'] as const) : []),
+    ...(isFleet && seed % 2 === 1 ? (['apply production alone', "the fleet's workflow is terminated"] as const) : []),
   ];
   const command = fc
     .tuple(fc.constantFrom(...names), fc.nat(11), fc.boolean())
-    .map(([event, choice, isAtOnce]) => toCommand(isAtOnce ? [event, choice, 'at once'] : [event, choice]));
+    .map(([event, choice, isAtOnce]) => toCommand(isAtOnce ? [event, choice, isSlow ? 'in a wait' : 'at once'] : [event, choice]));
   const opening = fc.record<Opening>({
-    fleet: isFleet ? sometimes<Opening['fleet']>('approval', 'soak') : fc.constant(undefined),
+    fleet: isFleet ? sometimes<Opening['fleet']>(has('Slipway sleeps') ? 'soak' : 'approval', 'soak') : fc.constant(undefined),
     controlPlane: sometimes(plainManifest.controlPlane, { ...plainManifest.controlPlane, replicas: isFleet ? 1 : 3 }),
     pools: fc.constant(plainManifest.pools.map((pool) => ({ ...pool, replicas: isFleet ? 1 : 2 }))),
     isWindowClosed: sometimes(false, true),
@@ -86,6 +151,10 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
     fc.commands([command], { maxCommands: 24, size: 'max', disableReplayLog: true }),
     opening,
     fc.nat(5),
-    (commands, start, lastChoice) => tellStory(installation, { ...start, hasMirror }, commands, lastChoice),
+    fc.nat(8),
+    (commands, start, lastChoice, at) => {
+      const all = withMishap<fc.AsyncCommand<object, Story>>([...commands], mishap.map(toCommand), at, has('the home is copied') ? 2 : 0);
+      return tellStory(installation, { ...start, hasMirror }, all, lastChoice);
+    },
   );
 }

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterOperation } from '../../../simulator/operations.ts';
 import type { RequestOf } from '../../../simulator/protocol.ts';
 import { settle } from '../../../simulator/rules/settle.ts';
@@ -13,6 +14,8 @@ export type Deed = { readonly operation: (typeof deeds)[number]; readonly before
 export class World extends Simulator {
   /** By the name of the cluster. */
   readonly witnesses = new Map<string, (deed: Deed) => void>();
+  /** What an answer waits for, by cluster UID and operation. */
+  readonly #delays = new Map<string, () => Promise<unknown>>();
 
   find(nameOrUid: string): SimulatedCluster | undefined {
     const { clusters, now } = this.save();
@@ -26,7 +29,31 @@ export class World extends Simulator {
     const answer = super.call(called, request, signal);
     const after = before && this.find(request.cluster);
     if (operation && before && after) this.witnesses.get(after.name)?.({ operation, before, after });
-    return answer;
+    const delayed = this.#delays.get(`${request.cluster} ${called}`)?.();
+    return delayed === undefined ? answer : delayed.then(() => answer);
+  }
+
+  /**
+   * Holds back the answer to the first call of `operation` that outlasts `act`, so that Slipway waits for it. Returns a function that lets
+   * the answer go, which also happens before Slipway's timeout of 8 s; undefined if no such call has come.
+   */
+  async catchWaiting(cluster: string, operation: ClusterOperation, act: () => Promise<unknown>): Promise<(() => void) | undefined> {
+    const key = `${cluster} ${operation}`;
+    const [caught, released] = [Promise.withResolvers<() => void>(), Promise.withResolvers<void>()];
+    let hasActed = false;
+    this.#delays.set(key, async () => {
+      await delay(700);
+      if (!hasActed || !this.#delays.delete(key)) return;
+      caught.resolve(released.resolve);
+      await Promise.race([released.promise, delay(5000)]);
+    });
+    try {
+      await act();
+      hasActed = true;
+      return await Promise.race([caught.promise, delay(2000, undefined)]);
+    } finally {
+      this.#delays.delete(key);
+    }
   }
 }
 
