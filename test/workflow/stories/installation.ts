@@ -32,6 +32,7 @@ export type Part = keyof typeof folders;
 
 /** What a running story learns of the installation. The calls come while Slipway's processes stand still. */
 export type Listener = {
+  readonly faults: string[];
   readonly meet: (mishap: string) => void;
   readonly noteCopy: () => void;
   readonly notePutBack: (part: Part) => void;
@@ -67,7 +68,7 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
   const terminals = lend(seats);
   const session = await openSession({ address, namespace, origin: 'environment', connection: { address } });
   if (hasMishaps) await prepareNamespace(session, { retain: false });
-  let worker = await startWorker(root, env);
+  let worker = await launch();
   const listeners = new Set<Listener>();
   /** Names of the clusters that stories have deleted since the last copy of the home. */
   const deleted: string[] = [];
@@ -75,17 +76,23 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
   let troubledAt = 0;
   let lastMishap: Promise<unknown> = Promise.resolve();
 
-  /** Lets one mishap happen after the other. Throws if the worker has not outlived it. */
+  /** Starts a worker. If it ends by itself, the running stories fail, and the later ones get a new worker. */
+  async function launch(): Promise<ChildProcess> {
+    const started = await startWorker(root, env);
+    return started.once('exit', (_code, signal) => {
+      if (signal === 'SIGKILL' || started !== worker) return;
+      for (const listener of listeners) listener.faults.push('rule 7: the worker has ended');
+      void suffer('the worker has ended', async () => (worker = await launch()));
+    });
+  }
+
+  /** Lets one mishap happen after the other. */
   function suffer(mishap: string, happen: () => Promise<unknown>): Promise<void> {
     const suffered = lastMishap.then(async () => {
       troubledAt = Infinity;
       try {
         for (const listener of listeners) listener.meet(mishap);
         await happen();
-        const { exitCode } = worker;
-        if (exitCode === null) return;
-        worker = await startWorker(root, env);
-        throw new Error(`rule 7: the worker has ended with ${exitCode}, because ${mishap}`);
       } finally {
         troubledAt = Date.now();
       }
@@ -116,7 +123,7 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
     await act();
     await ownTemporal().start();
     await prepareNamespace(session, { retain: false });
-    worker = await startWorker(root, env);
+    worker = await launch();
   }
 
   async function slipway(words: readonly string[]): Promise<Ended> {
@@ -166,7 +173,7 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
       suffer('the worker is killed', () =>
         betweenCommands(async () => {
           await kill(worker);
-          worker = await startWorker(root, env);
+          worker = await launch();
         }),
       ),
     loseDatabase: () =>
@@ -211,7 +218,7 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
             await seat.terminal.terminate();
             seat.terminal = openTerminal();
           }
-          worker = await startWorker(root, env);
+          worker = await launch();
         });
         await withOlder((words) => type(olderTerminal, words)).finally(() => Promise.all([kill(olderWorker), olderTerminal.terminate()]));
       }),

@@ -45,6 +45,7 @@ export class Story implements Listener {
   fleet: FleetView | undefined;
   /** When the worker last failed to answer. */
   unansweredAt = 0;
+  readonly faults: string[] = [];
   readonly fleetJudge = new FleetJudge();
   /** Clusters that CI creates beside the story's own. */
   others: StoryCluster[] = [];
@@ -245,7 +246,7 @@ export class Story implements Listener {
     if (this.fleet !== undefined && production !== undefined) {
       this.fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), commitId: this.commitId, isAtRest });
     }
-    const [fault] = [...this.clusters, ...this.others].flatMap(({ judge }) => judge.faults).concat(this.fleetJudge.faults);
+    const [fault] = [...this.clusters, ...this.others].flatMap(({ judge }) => judge.faults).concat(this.fleetJudge.faults, this.faults);
     if (fault !== undefined) throw new Error(fault);
     return isAtRest;
   }

@@ -40,16 +40,16 @@ export class World extends Simulator {
   async catchWaiting(cluster: string, operation: ClusterOperation, act: () => Promise<unknown>): Promise<(() => void) | undefined> {
     const key = `${cluster} ${operation}`;
     const [caught, released] = [Promise.withResolvers<() => void>(), Promise.withResolvers<void>()];
-    let hasActed = false;
+    const acted = Promise.withResolvers<true>();
     this.#delays.set(key, async () => {
-      await delay(700);
-      if (!hasActed || !this.#delays.delete(key)) return;
+      // The plan of a command makes such calls too, and they must be answered.
+      if (!(await Promise.race([acted.promise, delay(1500, false)])) || !this.#delays.delete(key)) return;
       caught.resolve(released.resolve);
       await Promise.race([released.promise, delay(5000)]);
     });
     try {
       await act();
-      hasActed = true;
+      acted.resolve(true);
       return await Promise.race([caught.promise, delay(2000, undefined)]);
     } finally {
       this.#delays.delete(key);
