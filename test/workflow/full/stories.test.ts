@@ -107,7 +107,13 @@ const soaking: Opening = { ...fleet, fleet: 'soak' };
 test.for<readonly [string, Opening, ...Line[]]>([
   ['a terminated workflow continues its rollout', {}, ['change a pool', 0, 'at once'], ['the workflow is terminated']],
   ["a fleet's terminated workflow still waits for approval", fleet, ['change a pool'], ["the fleet's workflow is terminated"]],
-  ['an agreement counts that comes in a wait', {}, ['a volume is bound', 1], ['change a pool', 0, 'in a wait'], ['apply with data loss']],
+  [
+    'an agreement counts that comes in a wait',
+    {},
+    ['a volume is bound', 1],
+    ['change and grow a pool', 0, 'in a wait'],
+    ['apply with data loss'],
+  ],
   ['a fleet keeps the replicas of a later apply', fleet, ['change a pool'], ['apply production alone'], ['approve the wave']],
   ['a protected cluster is repaired after a restart', {}, ['protect the cluster'], ['the worker is killed'], ['a kernel hangs', 1]],
   ['a sleep proves no health', soaking, ['change a pool', 0, 'at once'], ['Slipway sleeps']],
@@ -122,7 +128,7 @@ test.for<readonly [string, Opening, ...Line[]]>([
     ['change a pool', 1, 'in a wait'],
     ['pause', 0, 'at once'],
     ['CI creates another cluster', 0, 'at once'],
-    ['a newer worker starts'],
+    ['a newer worker starts', 1],
   ],
 ])('%s', async ([, opening, ...lines]) => {
   await expect(tellStory(installation, opening, lines.map(toCommand))).resolves.toBeUndefined();

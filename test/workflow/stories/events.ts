@@ -298,9 +298,10 @@ const ofFleets = {
   },
 } satisfies Record<string, Event>;
 
-/** Commands whose effect only Slipway's memory keeps. */
+/** Wishes that Slipway may lose to a mishap or to a race. */
 const remembered = {
   'protect the cluster': run((name) => `annotate cluster/${name} slipway.dev/deletion-protection=true`),
+  'change and grow a pool': editPool((pool) => [{ ...pool, template: pool.template + 1, replicas: Math.min(3, pool.replicas + 1) }]),
   'apply with data loss': async ({ story, cluster }) => {
     const { stderr, code } = await story.commit(story.manifest, '--allow-data-loss');
     if (code !== 0 || story.clusters.length > 1) return;
@@ -309,9 +310,9 @@ const remembered = {
     cluster.agreement = { machines, operations: cluster.openOperations };
   },
   'apply production alone': async ({ story, choice }) => {
-    const { manifest, clusters } = story;
-    const [, production] = clusters;
+    const [, production] = story.clusters;
     if (production === undefined) return;
+    const manifest = story.fleet?.phase === 'WaitingForApproval' ? story.earlier : story.manifest;
     const larger = { ...manifest, pools: manifest.pools.map((pool) => ({ ...pool, replicas: pool.replicas + 1 + (choice % 2) })) };
     const path = join(story.installation.home, `${production.name}.yaml`);
     await writeFile(path, renderCluster(production.name, larger));

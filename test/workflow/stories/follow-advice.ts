@@ -19,7 +19,7 @@ function actions(next: readonly string[]): readonly string[] {
 
 /**
  * Returns the commands that `describe` advises, for each wait.
- * @throws if it advises to recover a cluster that works, or asks for an agreement that it has got
+ * @throws if it advises to recover or delete a cluster that works, or asks for an agreement that it has got
  */
 export async function adviceFor({ installation }: Story, cluster: StoryCluster): Promise<readonly (readonly string[])[]> {
   const didWork = endpointAnswers(cluster.simulated);
@@ -27,8 +27,9 @@ export async function adviceFor({ installation }: Story, cluster: StoryCluster):
   if (code !== 0) return [[]];
   const { waits } = description.parse(JSON.parse(stdout));
   const advised = actions(waits.flatMap(({ next }) => next));
-  if (didWork && endpointAnswers(cluster.simulated) && advised.some((command) => command.startsWith('recover'))) {
-    throw new Error(`rule 7: Slipway advises to recover ${cluster.name}, whose API works`);
+  const destructive = advised.find((command) => /^(?:recover|delete cluster)/.test(command));
+  if (destructive !== undefined && didWork && endpointAnswers(cluster.simulated)) {
+    throw new Error(`rule 7: Slipway advises "${destructive}", although the API works`);
   }
   const agreed = cluster.isAtRest && cluster.agreement?.operations === cluster.openOperations ? cluster.agreement.machines : [];
   const again = agreed.find((machine) => advised.includes(`delete machine ${machine} --allow-data-loss`));

@@ -23,8 +23,10 @@ import type { Ended } from './terminal-thread.ts';
 import { World } from './world.ts';
 
 const replayMs = 5 * 60_000;
-/** Length of a sleep and of a full disk: longer than the timeout of a heartbeat, and than a story's soak. */
-const outageMs = 15_000;
+/** Longer than the timeout of a heartbeat, than a story's soak, and than the 20 s that Slipway may miss unnoticed. */
+const sleepMs = 25_000;
+/** Long enough to use up the attempts of a chore. */
+const fullDiskMs = 12_000;
 
 /** The folders of the home that a person can put back from a copy. */
 const folders = { database: ['temporal'], store: ['store'], home: ['temporal', 'store', 'backups'] } as const;
@@ -160,9 +162,9 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
     /** Waits until the mishap is over that keeps commands waiting. */
     untilUp: async () => void (troubledAt === Infinity && terminals.giveBack(await terminals.take())),
     /** Acts on a workflow through Temporal, unless it has ended. */
-    async toWorkflow(id: string, act: (workflow: WorkflowHandle) => Promise<unknown>): Promise<void> {
+    async toWorkflow<Result>(id: string, act: (workflow: WorkflowHandle) => Promise<Result>): Promise<Result | void> {
       const seat = await terminals.take();
-      await act(session.client.getHandle(id))
+      return act(session.client.getHandle(id))
         .catch((error: unknown) => {
           if (!(error instanceof WorkflowNotFoundError)) throw error;
         })
@@ -199,12 +201,12 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
         ),
       ),
     sleep: (meanwhile: () => Promise<unknown>) =>
-      suffer('Slipway sleeps', () => betweenCommands(() => whileFrozen(() => Promise.all([meanwhile(), delay(outageMs)])))),
+      suffer('Slipway sleeps', () => betweenCommands(() => whileFrozen(() => Promise.all([meanwhile(), delay(sleepMs)])))),
     /** Lets all writes of the worker fail: to the store, to backups and to its log. Commands go on meanwhile. */
     fillDisk: () =>
       suffer('the disk is full', async () => {
         limitFiles('0');
-        await delay(outageMs);
+        await delay(fullDiskMs);
         if (worker.exitCode === null) limitFiles('unlimited');
       }),
     /** Starts a newer worker beside the old one, lets `withOlder` run the older command, and stops the old worker. */

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { clusterWorkflowId, fleetWorkflowId } from '../../../workflows/contracts/messages.ts';
+import { untilTrue } from '../../e2e/harness/until.ts';
 import type { Event } from './events.ts';
 import type { Part } from './installation.ts';
 import { isRefusal } from './story.ts';
@@ -17,8 +18,13 @@ const putBack =
 export const mishaps = {
   'the workflow is terminated': ({ story, cluster }) =>
     story.installation.toWorkflow(clusterWorkflowId(cluster.name), (workflow) => workflow.terminate()),
-  "the fleet's workflow is terminated": ({ story }) =>
-    story.installation.toWorkflow(fleetWorkflowId(story.name), (workflow) => workflow.terminate()),
+  "the fleet's workflow is terminated": async ({ story: { installation, name } }) => {
+    await installation.toWorkflow(fleetWorkflowId(name), (workflow) => workflow.terminate());
+    // Until it continues, the fleet is shown as stopped, which the judge would take for a stop that only a person may end.
+    const continues = async () =>
+      (await installation.toWorkflow(fleetWorkflowId(name), (each) => each.describe()))?.status.name !== 'TERMINATED';
+    await untilTrue('the fleet to continue (rule 7)', continues, { timeoutMs: 90_000, everyMs: 1000 });
+  },
   'the worker is killed': ({ story }) => story.installation.killWorker(),
   'the database is lost': ({ story }) => story.installation.loseDatabase(),
   'the home is copied': ({ story }) => story.installation.copyHome(),
@@ -26,9 +32,9 @@ export const mishaps = {
   'an older store is put back': putBack('store'),
   'an older home is put back': putBack('home'),
   'the disk is full': ({ story }) => story.installation.fillDisk(),
-  'a newer worker starts': ({ story, cluster }) =>
+  'a newer worker starts': ({ story, cluster, choice }) =>
     story.installation.upgrade(async (older) => {
-      if (!isRefusal(await story.slipway(`pause cluster ${cluster.name}`, older))) cluster.notePause();
+      if (choice === 0 && !isRefusal(await story.slipway(`pause cluster ${cluster.name}`, older))) cluster.notePause();
       await story.createAnother(older);
     }),
   // If a fleet is under way, the sleep comes in its soak, and a kernel of staging hangs meanwhile.

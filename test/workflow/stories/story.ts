@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { exitCodeOf } from '../../../cli/exit-codes.ts';
-import { CliError, ClusterUnreadableError, NoWorkerError } from '../../../client/errors.ts';
+import { ClusterUnreadableError, NoWorkerError } from '../../../client/errors.ts';
 import type { FleetView } from '../../../domain/fleet/view-fleet.ts';
 import { FleetJudge } from './fleet-judge.ts';
 import type { Installation, Listener, Part, Terminal } from './installation.ts';
@@ -24,6 +24,9 @@ const addedFlags = [
     '--detach',
   ],
 ] as const;
+
+/** How long a story's clusters may fail to answer, while new workers replay the histories of all stories. */
+const silenceMs = 4 * 60_000;
 
 let count = 0;
 
@@ -57,6 +60,7 @@ export class Story implements Listener {
   endWait: (() => void) | undefined;
   readonly #opening: Opening;
   #hasBegun = false;
+  #answeredAt = Date.now();
   #isInCopy = false;
   #isForgotten = false;
   readonly #startedAt = Date.now();
@@ -237,10 +241,13 @@ export class Story implements Listener {
       for (const cluster of [...this.clusters, ...this.others]) await cluster.look();
     } catch (error) {
       const isSilent = error instanceof NoWorkerError || error instanceof ClusterUnreadableError;
-      if (!isSilent && !(error instanceof CliError && !this.installation.isCalmSince(askedAt))) throw error;
+      if (!isSilent && this.installation.isCalmSince(askedAt)) throw error;
       this.unansweredAt = Date.now();
+      if (this.unansweredAt - this.#answeredAt > silenceMs)
+        throw new Error(`rule 7: no worker answers: ${String(error)}`, { cause: error });
       return false;
     }
+    this.#answeredAt = Date.now();
     if (!this.clusters.every(({ isManaged }) => isManaged)) return false;
     const isAtRest = this.clusters.every((cluster) => cluster.isAtRest) && before === JSON.stringify(this.fleet) && !this.#isFleetMoving();
     if (this.fleet !== undefined && production !== undefined) {

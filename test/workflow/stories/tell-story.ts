@@ -11,13 +11,15 @@ import { ForgottenError, Story, type Opening } from './story.ts';
  */
 export type Line = readonly [event: EventName, choice?: number, pace?: 'at once' | 'in a wait'];
 
+type Command = fc.AsyncCommand<object, Story>;
+
 /** Calls that the loop of a cluster's workflow waits for: when it observes the cluster, and when it names new Machines. */
 const awaited = ['listComponents', 'listMembers', 'claimPorts'] as const;
 
 /** For each kind of event: how often it has happened, and in how many stories that have ended. */
 export const tally = new Map<string, { readonly times: number; readonly stories: number }>();
 
-export function toCommand(line: Line): fc.AsyncCommand<object, Story> {
+export function toCommand(line: Line): Command {
   const [event, choice = 0, pace] = line;
   return {
     check: () => true,
@@ -41,17 +43,12 @@ export function toCommand(line: Line): fc.AsyncCommand<object, Story> {
  * Lets a story happen.
  * @throws the judge's finding, with all commands and the last description of the clusters
  */
-export async function tellStory(
-  installation: Installation,
-  opening: Opening,
-  commands: Iterable<fc.AsyncCommand<object, Story>>,
-  lastChoice = 0,
-): Promise<void> {
+export async function tellStory(installation: Installation, opening: Opening, commands: Iterable<Command>, lastChoice = 0): Promise<void> {
   while (!(await tellOnce(new Story(installation, opening), commands, lastChoice)));
 }
 
 /** Returns false if the story has to be told again, because an older store has forgotten its clusters. */
-async function tellOnce(begun: Story, commands: Iterable<fc.AsyncCommand<object, Story>>, lastChoice: number): Promise<boolean> {
+async function tellOnce(begun: Story, commands: Iterable<Command>, lastChoice: number): Promise<boolean> {
   await using story = begun;
   try {
     await story.begin();
@@ -73,7 +70,14 @@ async function tellOnce(begun: Story, commands: Iterable<fc.AsyncCommand<object,
     ];
     const results = await Promise.all(looks.map((command) => story.installation.slipway(command.split(' '))));
     const shown = results.map(({ stdout, stderr }) => stdout + stderr);
-    throw new Error([String(cause), ...story.transcript, ...shown].join('\n'), { cause });
+    const machines = story.clusters.map(
+      ({ name }) =>
+        `simulated: ${story.installation.world
+          .find(name)
+          ?.machines.map((each) => each.name)
+          .join(' ')}`,
+    );
+    throw new Error([String(cause), ...story.transcript, ...shown, ...machines].join('\n'), { cause });
   } finally {
     for (const [event, { length }] of Map.groupBy(story.met, (each) => each)) {
       const { times = 0, stories = 0 } = tally.get(event) ?? {};
@@ -85,32 +89,24 @@ async function tellOnce(begun: Story, commands: Iterable<fc.AsyncCommand<object,
 const sometimes = <Value>(usual: Value, ...others: Value[]) =>
   fc.oneof({ withCrossShrink: true }, { arbitrary: fc.constant(usual), weight: 3 }, fc.constantFrom(...others));
 
-/** The mishaps of the installation in the order in which stories get them, each with the events that lead to it. */
+const create: Line = ['CI creates another cluster', 0, 'at once'];
+const copy: Line = ['the home is copied', 0, 'at once'];
+
+/** The mishaps of the installation in the order in which stories get them, each after the events that lead to it. */
 const mishaps: readonly (readonly Line[])[] = [
-  [['CI creates another cluster', 0, 'at once'], ['a newer worker starts']],
-  [['the home is copied', 0, 'at once'], ['an older home is put back']],
-  [['CI creates another cluster', 0, 'at once'], ['the disk is full']],
-  [['CI creates another cluster', 0, 'at once'], ['the database is lost']],
-  [['the home is copied', 0, 'at once'], ['an older store is put back']],
+  [create, ['a newer worker starts']],
+  [copy, ['upgrade'], ['an older home is put back']],
+  [create, ['the disk is full']],
+  [create, ['the database is lost']],
+  [copy, ['change a pool'], ['an older store is put back']],
   [['change a pool', 0, 'at once'], ['Slipway sleeps']],
-  [['the home is copied', 0, 'at once'], ['an older database is put back']],
-  [['CI creates another cluster', 0, 'at once'], ['the worker is killed']],
+  [copy, ['change a pool'], ['an older database is put back']],
+  [create, ['the worker is killed']],
 ];
 
 /** Returns the mishap of every tenth story. It hits all stories that run. */
 export function mishapOf(seed: number): readonly Line[] {
   return (seed % 10 === 3 && mishaps[Math.floor(seed / 10) % mishaps.length]) || [];
-}
-
-/** Puts a mishap among a story's events. Two of them come between a copy and its return. */
-function withMishap<Command>(
-  commands: readonly Command[],
-  [lead, mishap]: readonly Command[],
-  at: number,
-  gap: number,
-): readonly Command[] {
-  if (lead === undefined || mishap === undefined) return commands;
-  return commands.toSpliced(at + gap, 0, mishap).toSpliced(Math.min(at, commands.length), 0, lead);
 }
 
 /**
@@ -124,8 +120,8 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
     unbiased: true,
   });
   const mishap = mishapOf(seed);
-  const has = (event: EventName): boolean => mishap.some(([name]) => name === event);
-  const [isFleet, hasMirror, isSlow] = [seed % 3 === 0 || has('Slipway sleeps'), seed % 10 === 5, seed % 5 === 4];
+  const sleeps = mishap.some(([event]) => event === 'Slipway sleeps');
+  const [isFleet, hasMirror, isSlow] = [seed % 3 === 0 || sleeps, seed % 10 === 5, seed % 5 === 4];
   const names = [
     ...eventNames.common,
     ...others,
@@ -133,14 +129,14 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
     ...(isFleet ? eventNames.ofFleets : []),
     ...(hasMirror ? eventNames.ofKubectl : []),
     ...(seed % 4 === 1 ? (['the workflow is terminated', 'protect the cluster', 'a Machine loses power'] as const) : []),
-    ...(isSlow && !isFleet ? (['a volume is bound', 'apply with data loss', 'pause'] as const) : []),
+    ...(isSlow && !isFleet ? (['a volume is bound', 'change and grow a pool', 'apply with data loss', 'pause'] as const) : []),
     ...(isFleet && seed % 2 === 1 ? (['apply production alone', "the fleet's workflow is terminated"] as const) : []),
   ];
   const command = fc
     .tuple(fc.constantFrom(...names), fc.nat(11), fc.boolean())
     .map(([event, choice, isAtOnce]) => toCommand(isAtOnce ? [event, choice, isSlow ? 'in a wait' : 'at once'] : [event, choice]));
   const opening = fc.record<Opening>({
-    fleet: isFleet ? sometimes<Opening['fleet']>(has('Slipway sleeps') ? 'soak' : 'approval', 'soak') : fc.constant(undefined),
+    fleet: isFleet ? sometimes<Opening['fleet']>(sleeps ? 'soak' : 'approval', 'soak') : fc.constant(undefined),
     controlPlane: sometimes(plainManifest.controlPlane, { ...plainManifest.controlPlane, replicas: isFleet ? 1 : 3 }),
     pools: fc.constant(plainManifest.pools.map((pool) => ({ ...pool, replicas: isFleet ? 1 : 2 }))),
     isWindowClosed: sometimes(false, true),
@@ -152,9 +148,12 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
     opening,
     fc.nat(5),
     fc.nat(8),
-    (commands, start, lastChoice, at) => {
-      const all = withMishap<fc.AsyncCommand<object, Story>>([...commands], mishap.map(toCommand), at, has('the home is copied') ? 2 : 0);
-      return tellStory(installation, { ...start, hasMirror }, all, lastChoice);
-    },
+    (commands, start, lastChoice, at) =>
+      tellStory(
+        installation,
+        { ...start, hasMirror },
+        Array.from<Command>(commands).toSpliced(at, 0, ...mishap.map(toCommand)),
+        lastChoice,
+      ),
   );
 }
