@@ -68,7 +68,7 @@ const withoutClusters = [
 const slow = [
   under(vitest('workflow', { name: 'plain-worker' }), ['env', 'SLIPWAY_TEST_FULL=', 'SLIPWAY_TEST_PLAIN_WORKER=1']),
   ...Object.entries(slowParts).map(([name, paths]) => tests(name, paths)),
-  // The second half of 500 random stories gets a Temporal server of its own.
+  // The second half of 500 random stories, because a part takes at most 40 minutes.
   tests('stories again', slowParts.stories),
 ];
 

@@ -76,7 +76,7 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
   const deleted: string[] = [];
   /** When the last mishap ended. Infinity while one lasts. */
   let troubledAt = 0;
-  let lastMishap: Promise<unknown> = Promise.resolve();
+  const turns = lend(['the next mishap']);
 
   /** Starts a worker. If it ends by itself, the running stories fail, and the later ones get a new worker. */
   async function launch(): Promise<ChildProcess> {
@@ -89,18 +89,16 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
   }
 
   /** Lets one mishap happen after the other. */
-  function suffer(mishap: string, happen: () => Promise<unknown>): Promise<void> {
-    const suffered = lastMishap.then(async () => {
-      troubledAt = Infinity;
-      try {
-        for (const listener of listeners) listener.meet(mishap);
-        await happen();
-      } finally {
-        troubledAt = Date.now();
-      }
-    });
-    lastMishap = suffered.catch(() => undefined);
-    return suffered;
+  async function suffer(mishap: string, happen: () => Promise<unknown>): Promise<void> {
+    const turn = await turns.take();
+    troubledAt = Infinity;
+    try {
+      for (const listener of listeners) listener.meet(mishap);
+      await happen();
+    } finally {
+      troubledAt = Date.now();
+      turns.giveBack(turn);
+    }
   }
 
   /** Acts between two commands, because no judge could know whether an unanswered command counts. */
@@ -114,8 +112,9 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
     return temporal;
   }
 
+  const signal = (name: NodeJS.Signals) => [worker.kill(name), ownTemporal().signal(name)];
+
   async function whileFrozen(act: () => Promise<unknown>): Promise<void> {
-    const signal = (name: NodeJS.Signals) => [worker.kill(name), ownTemporal().signal(name)];
     signal('SIGSTOP');
     await act().finally(() => signal('SIGCONT'));
   }
@@ -222,7 +221,11 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
           }
           worker = await launch();
         });
-        await withOlder((words) => type(olderTerminal, words)).finally(() => Promise.all([kill(olderWorker), olderTerminal.terminate()]));
+        try {
+          await withOlder((words) => type(olderTerminal, words));
+        } finally {
+          await Promise.all([kill(olderWorker), olderTerminal.terminate()]);
+        }
       }),
     async [Symbol.asyncDispose](): Promise<void> {
       await kill(worker);

@@ -6,7 +6,7 @@ import { howMany, isFull, seed as randomSeed } from '../../how-many.ts';
 import { startInstallation } from './installation.ts';
 import { anyStoryEndsRight, mishapOf, tally } from './tell-story.ts';
 
-const count = Number(process.env['SLIPWAY_TEST_STORIES'] ?? howMany(3, 300));
+const count = Number(process.env['SLIPWAY_TEST_STORIES'] ?? howMany(3, 250));
 /** `npm test` always tells the same stories, because a random one may wait for minutes. */
 const firstSeed = isFull || 'SLIPWAY_TEST_SEED' in process.env ? randomSeed : 1006;
 const sideBySide = 10;

@@ -121,8 +121,9 @@ export class Story implements Listener {
     const { code, stderr } = await (older ?? this.installation.slipway)(['apply', '-f', path, '--yes', '--detach', '--on-failure=undo']);
     this.note(`slipway apply -f ${path}   # ${code}: ${/^Error.*/m.exec(stderr)?.[0] ?? ''}`);
     if (code === 0) this.others.push(other);
-    else if (older !== undefined && code === exitCodeOf('noWorker'))
+    else if (older !== undefined && code === exitCodeOf('noWorker')) {
       throw new Error('rule 7: an older command is refused without the reason');
+    }
   }
 
   note(line: string): void {
@@ -243,8 +244,9 @@ export class Story implements Listener {
       const isSilent = error instanceof NoWorkerError || error instanceof ClusterUnreadableError;
       if (!isSilent && this.installation.isCalmSince(askedAt)) throw error;
       this.unansweredAt = Date.now();
-      if (this.unansweredAt - this.#answeredAt > silenceMs)
+      if (this.unansweredAt - this.#answeredAt > silenceMs) {
         throw new Error(`rule 7: no worker answers: ${String(error)}`, { cause: error });
+      }
       return false;
     }
     this.#answeredAt = Date.now();
