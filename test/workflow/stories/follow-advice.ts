@@ -77,9 +77,7 @@ export async function followAdviceOnce(story: Story, choice: number): Promise<'f
 
 /** An adoption of a cluster that has moved on leaves it paused, so that a person can apply the newest manifest first. */
 async function catchUp(story: Story, cluster: StoryCluster): Promise<void> {
-  cluster.forget();
-  story.fleetJudge.forget();
-  story.isBehind = true;
+  story.forget([cluster]);
   await story.look();
   await applyNewest(story);
 }

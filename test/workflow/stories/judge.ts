@@ -137,6 +137,13 @@ export class Judge {
     for (const name of this.#holds.keys()) if (beginnings.some((each) => name.startsWith(each))) this.#holds.delete(name);
   }
 
+  /** Drops the holds, and the drains that only a newer state of Slipway could explain. */
+  forget(): void {
+    this.#holds.clear();
+    this.#taken = [];
+    this.#fewestWorkers = 0;
+  }
+
   /** Forbids to take these Machines back. */
   protect(gained: readonly SimulatedMachine[]): void {
     this.#gained = gained;

@@ -124,7 +124,7 @@ export class StoryCluster {
 
   forget(): void {
     this.asked = this.agreement = undefined;
-    this.judge.release('');
+    this.judge.forget();
   }
 
   /** Notes a confirmed pause. It does not hold a recovery that has begun. */

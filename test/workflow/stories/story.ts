@@ -56,6 +56,8 @@ export class Story implements Listener {
   readonly met: string[] = [];
   /** True if an older store may lack the newest manifest. */
   isBehind = false;
+  /** When an older home was last put back. */
+  homeReturnedAt = 0;
   /** Lets go of the answer that Slipway is waiting for. */
   endWait: (() => void) | undefined;
   readonly #opening: Opening;
@@ -87,11 +89,18 @@ export class Story implements Listener {
 
   notePutBack(part: Part): void {
     if (part === 'database') return;
+    if (part === 'home') this.homeReturnedAt = Date.now();
     this.others = [];
-    this.isBehind = true;
-    this.fleetJudge.forget();
+    this.forget([]);
     if (!this.#isInCopy && this.commands.length > 0) this.#isForgotten = true;
     for (const cluster of this.clusters) cluster.notePutBack(part);
+  }
+
+  /** Notes that Slipway may lack the newest wishes for the fleet, and for these clusters. */
+  forget(clusters: readonly StoryCluster[]): void {
+    this.isBehind = true;
+    this.fleetJudge.forget();
+    for (const cluster of clusters) cluster.forget();
   }
 
   /** Returns the path of a cluster's file, or of the folder with all files. */
@@ -183,11 +192,11 @@ export class Story implements Listener {
       await this.#write(this.manifest);
       return ended;
     }
-    this.isBehind = false;
     if (isChanged) [this.earlier, this.manifest, this.commitId] = [this.manifest, manifest, commitId];
     // A fleet's cluster gets its manifest at an unknown time, so people's commands may come before or after it.
     for (const cluster of this.clusters) cluster.asked = undefined;
     if (!isFleet) this.#noteApplied(this.clusters[0]);
+    this.isBehind = false;
     return ended;
   }
 
@@ -208,6 +217,8 @@ export class Story implements Listener {
     // An approval or --outside-window may still count for a rollout that was under way.
     if (view.operations.length > 0 || view.rollout !== null) return;
     if (isWindowClosed && !this.#hasSaid('--outside-window')) judge.hold('window');
+    // An apply that catches up may begin a rollout, whose canaries the hold would not know.
+    if (gate === 'after-canary' && this.isBehind) return;
     if (gate === undefined || this.#hasSaid('approve cluster')) return;
     judge.hold(`gate ${gate}`, ({ role }) => role === (gate === 'control-plane' ? gate : 'worker'));
   }

@@ -30,9 +30,12 @@ export function toCommand(line: Line): Command {
       const [cluster, { endWait }] = [choice < 9 ? first : second, story];
       story.met.push(event, ...(endWait === undefined ? [] : ['an event in a wait of the loop']));
       const act = () => events[event]({ story, cluster, choice }).finally(endWait);
+      const startedAt = Date.now();
       story.endWait = undefined;
       if (pace !== 'in a wait') await act();
       else story.endWait = await story.installation.world.catchWaiting(cluster.simulated.uid, awaited[choice % 3] ?? awaited[0], act);
+      // The event may have told the judges of a command that the older home lacks.
+      if (story.homeReturnedAt >= startedAt) story.forget(story.clusters);
       await (pace === undefined ? story.settle() : story.look());
       if (story.isBehind) await adviceFor(story, cluster);
     },
