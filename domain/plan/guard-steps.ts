@@ -103,11 +103,16 @@ function checkType(name: string): string {
 }
 
 /** Returns a line for each check that has held the owner's next Machine for longer than its time limit. */
-function overdueChecks({ desired, holdUps = [] }: ClusterState, owner: Owner, facts: PlanFacts | undefined): readonly string[] {
+function overdueChecks(
+  { desired, holdUps = [], watchedSince = 0 }: ClusterState,
+  owner: Owner,
+  facts: PlanFacts | undefined,
+): readonly string[] {
   const recorded = holdUps.filter((wait) => concerns(wait, owner)).flatMap(({ checks = [] }) => checks);
   const now = facts?.nodes.at ?? 0;
+  const failsSince = (name: string) => Math.max(watchedSince, recorded.find(({ type }) => type === checkType(name))?.since ?? now);
   return failingChecks(desired, facts)
-    .filter(({ name, timeoutMs }) => now - (recorded.find(({ type }) => type === checkType(name))?.since ?? now) >= timeoutMs)
+    .filter(({ name, timeoutMs }) => now - failsSince(name) >= timeoutMs)
     .map(
       ({ name, timeoutMs, problems }) =>
         `ClusterCheck ${name} has not passed within ${writeSeconds(timeoutMs / 1000)}: ${problems.join('; ')}`,

@@ -8,12 +8,15 @@ import { lateStarts } from './late-starts.ts';
 export type Watched = { readonly since: number; readonly at: number };
 
 /**
- * Restarts the delays of the health signals that were reported before the last gap in watching. An answer that is missing or late proves
- * nothing, because a gap may have followed it.
+ * Restarts the delays of health signals and the deadlines of operations that began before the last gap in watching. An answer that is
+ * missing or late proves nothing, because a gap may have followed it.
  */
 export function recordWatched(state: ClusterState, watched: Watched | undefined, now: number): ClusterState {
   const since = watched === undefined || now - watched.at > longestGapMs ? now : watched.since;
-  const isAffected = lateStarts(state).length > 0 || signalsOf(state).some((signal) => (signal.heardAt ?? signal.since) < since);
+  const isAffected =
+    lateStarts(state).length > 0 ||
+    signalsOf(state).some((signal) => (signal.heardAt ?? signal.since) < since) ||
+    state.operations.some(({ phase, startedAt }) => phase === 'Running' && startedAt < since);
   return isAffected && since > (state.watchedSince ?? 0) ? bump({ ...state, watchedSince: since }) : state;
 }
 

@@ -163,7 +163,7 @@ function viewMachine(state: ClusterState, machine: Machine, { nodes, outdated, d
  * keep running, and the operation waits for a person.
  */
 function waitFor(
-  { windows }: ClusterState,
+  { windows, watchedSince = 0 }: ClusterState,
   { operation, deployment, machines, seenAt }: Pool,
   reasons: readonly string[],
   hasDeadline = true,
@@ -174,6 +174,7 @@ function waitFor(
     decided,
     operation.startedAt,
     windows?.waitEndedAt ?? 0,
+    watchedSince,
     ...machines.map(({ phaseSince, upgradedAt = 0, configuredAt = 0 }) => Math.max(phaseSince, upgradedAt, configuredAt)),
   );
   if (!hasDeadline || seenAt - lastProgress <= progressDeadlineSeconds * 1000) {

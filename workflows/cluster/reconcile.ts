@@ -18,7 +18,7 @@ import { ensureMachinesNamed } from './allocate-machines.ts';
 import { askForHosts, nameReplacements } from './allocate-while-blocked.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { ClusterRecorder } from './cluster-recorder.ts';
-import { remediateWatched } from './remediate.ts';
+import { lookForGap, remediateWatched } from './watched-time.ts';
 import { followAgreed } from './follow-agreed.ts';
 import type { ShortSteps } from './short-steps.ts';
 import { cancelSteps } from './interrupted-steps.ts';
@@ -61,6 +61,8 @@ export async function reconcile(
     facts = wanted.facts;
     const next = await followAgreed(inbox, { ...wanted, plan: withinRoom(inbox.current(), wanted.plan) });
     const waits = next.surge === undefined ? awaited : await ensureMachinesNamed(inbox, next.surge);
+    // A deadline that has passed while nobody watched blocks nothing. Deadlines are judged by facts only.
+    if (facts !== undefined && wouldBlock(inbox.current(), next) && (await lookForGap(inbox))) return;
     // A command may have come during any of these waits. The plan knows nothing of it, so the next pass plans again.
     if (inbox.commands === wanted.commands) plan = withWaits(next, waits);
   });
@@ -72,6 +74,10 @@ export async function reconcile(
   inbox.update((state) => forgetWhatIsOver(state, facts));
   await sendNewNotices(inbox);
   return plan;
+}
+
+function wouldBlock({ operations }: ClusterState, plan: ClusterStepPlan): boolean {
+  return operations.some(({ id, phase }) => phase === 'Running' && plan.operations.get(id)?.action === 'stuck');
 }
 
 /** Runs `work` only if an operation is Blocked and the cluster is not paused. */

@@ -16,6 +16,7 @@ import { recovering } from '../recovery/recoveries.ts';
 import { accepted, clusterWith, machine, now, withMachine, withOperations } from '../support/clusters.ts';
 import { actor, applying, replaced, scaled } from '../support/commands.ts';
 import { starts, startStep } from '../support/steps.ts';
+import { recordWatched } from '../../../../domain/remediation/unwatched.ts';
 
 const pool = { role: 'worker', name: 'demo-md-0' } as const;
 const controlPlane = { role: 'control-plane', name: 'demo-control-plane' } as const;
@@ -151,7 +152,7 @@ describe('checks', () => {
     ['a scale-down', emptied(checked), 'RemoveMachine w-1'],
     ['a patch', patching, 'PatchMachine w-1'],
   ])(
-    '%s takes one Machine once the check passes, and is stuck after its time limit, whatever the check says meanwhile',
+    '%s takes one Machine once the check passes, and is stuck after its limit of watched time, whatever the check says meanwhile',
     (_what, state, step) => {
       expect(starts(state, seen(now))).toEqual([step]);
       expect(starts(state, healthyFacts(two.machines))).toEqual([]);
@@ -159,6 +160,8 @@ describe('checks', () => {
       const later = planSteps(first, seen(now + 59_000, 'b'));
       expect(later.action).toBe('wait');
       expect(planSteps(recordHoldUps(first, later, now + 59_000), seen(now + 60_000, 'b')).action).toBe('stuck');
+      const woken = recordWatched(first, { since: now + 50_000, at: now + 60_000 }, now + 60_000);
+      expect([60_000, 110_000].map((ms) => planSteps(woken, seen(now + ms, 'b')).action)).toEqual(['wait', 'stuck']);
     },
   );
 

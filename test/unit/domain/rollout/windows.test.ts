@@ -239,12 +239,14 @@ test('an override needs a reason and an operation', () => {
   expect(decide('resumeOutsideWindow', closed().state, { actor, outsideWindow: 'why' }, now)).toMatchObject({ refusal: 'Conflict' });
 });
 
-test('the progress deadline counts from the opening of the window', () => {
+test('the progress deadline counts from the opening of the window, and from the end of a gap in watching', () => {
   const first = settle(at(rest(closed(wanted(1, [{ replicas: 2, maxSurge: 0, maxUnavailable: 1 }])), newImage), '20T22:45'));
   const waiting = run(at(first, '20T23:00'));
   const opened = run(at({ ...waiting, nodes: { ...waiting.nodes, 'w-3': { ready: false, since: 0 } } }, '27T22:00'));
   expect(stands(opened)).toEqual(['apply Running']);
   expect(stands(run(at(opened, '27T22:11')))).toEqual(['apply Blocked']);
+  const woken = at(opened, '27T22:11');
+  expect(stands(run({ ...woken, state: { ...woken.state, watchedSince: woken.now } }))).toEqual(['apply Running']);
 });
 
 const measure = (state: ClusterState, kind: Step['kind'], minutes: number, phases: Step['phases'] = [{ name: 'drain', startedAt: 0 }]) =>

@@ -7,18 +7,26 @@ import type { createUptimeActivities } from '../../activities/watch/uptime-activ
 
 const { findWatchedTime } = proxyActivities<ReturnType<typeof createUptimeActivities>>({ ...chore, summary: 'look for gaps in watching' });
 
-/**
- * Starts the remediations that are due. First asks the cluster's worker whether it has been watching, because this workflow's timers also
- * run while the worker is stopped or asleep.
- */
+/** Starts the remediations that are due, unless their delays have run out in a gap in watching. */
 export async function remediateWatched(inbox: ClusterInbox): Promise<void> {
   const before = inbox.current();
-  const { identity: cluster, allocation } = before;
   const after = beginRemediations(before, Date.now());
-  if (allocation === undefined || !hasBegunAction(before, after)) return inbox.update(() => after);
+  if (!hasBegunAction(before, after)) return inbox.update(() => after);
+  await lookForGap(inbox);
+  inbox.update((state) => beginRemediations(state, Date.now()));
+}
+
+/**
+ * Asks the cluster's worker whether it has been watching, because this workflow's timers also run while the worker is stopped or asleep.
+ * @returns true if a gap has restarted delays or deadlines
+ */
+export async function lookForGap(inbox: ClusterInbox): Promise<boolean> {
+  const { identity: cluster, allocation, watchedSince } = inbox.current();
+  if (allocation === undefined) return false;
   const watched = await findWatchedTime({ cluster, allocation }).catch((error: unknown) => {
     if (!(error instanceof ActivityFailure)) throw error;
     return undefined;
   });
-  inbox.update((state) => beginRemediations(recordWatched(state, watched, Date.now()), Date.now()));
+  inbox.update((state) => recordWatched(state, watched, Date.now()));
+  return inbox.current().watchedSince !== watchedSince;
 }
