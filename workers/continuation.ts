@@ -13,6 +13,7 @@ import { controlTaskQueue, generationOf, workflowGeneration, workflowTypes } fro
 import { clusterWorkflowId, fleetWorkflowId } from '../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
 import { acceptReaders } from './readers.ts';
+import { findNewestGeneration } from '../activities/store/store-identity.ts';
 
 const start: RunStart = {
   taskQueue: controlTaskQueue,
@@ -54,6 +55,7 @@ export function composeKeeper(
     marks,
     serves,
     repeated,
+    isSuperseded: async () => (await findNewestGeneration(store)) > workflowGeneration,
     startOwn: () => acceptReaders(client.workflow),
     workflow: { type: workflowTypes.cluster, idOf: clusterWorkflowId, steps: allStepKinds.map((kind) => stepKinds[kind].workflow) },
     fleets: { store, runs, workflow: { type: workflowTypes.fleet, idOf: fleetWorkflowId } },

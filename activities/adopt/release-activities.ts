@@ -1,4 +1,4 @@
-import { listOwnerDuties, type OwnerDuty } from '../../domain/adopt/owner-duties.ts';
+import { listOwnerDuties, type OwnerDuty } from '../../domain/release/owner-duties.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import {
   clusterKeyPath,

@@ -20,12 +20,14 @@ const markSchema = z.object({ operationCount: z.int(), revision: z.int(), versio
 /** How long a cluster has to answer. It is short, because a starting worker waits for that. */
 const patienceMs = 4_000;
 
+function briefly<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  return withinTime(new AbortController().signal, patienceMs, (signal) => raceAbort(signal, work(signal)));
+}
+
 /** Reads and writes the mark by which a cluster shows how far Slipway has changed it (ADR 52). */
 export function createClusterMarks({ workload, provider, box }: Pick<Services, 'workload' | 'provider' | 'box'>) {
   /** Signs with the store's key, so that no mark counts that a Pod, another installation or another cluster's backup has brought. */
   const sign = (uid: string, text: string): string => box.fingerprint(`mark of cluster ${uid}: ${text}`);
-  const briefly = <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> =>
-    withinTime(new AbortController().signal, patienceMs, (signal) => raceAbort(signal, work(signal)));
 
   const readMark = async (scope: ClusterScope, signal: AbortSignal): Promise<{ readonly mark?: ClusterMark }> => {
     const leases: unknown[] = [];

@@ -56,7 +56,10 @@ export async function continueCluster(
   const held = movedOn === undefined ? state : withMovedOn(state, movedOn, deps.now());
   const saved = await save(deps, held, record);
   const end = endOf(state);
-  if (end !== undefined) return void (await deps.forget(state.identity, end === 'released' ? end : undefined));
+  if (end !== undefined) {
+    await deps.forget(state.identity, end === 'released' ? end : undefined);
+    return undefined;
+  }
   const args = [{ name, state: saved, stored: saved.version }];
   await deps.runs.begin({ workflowId: deps.workflow.idOf(name), type: deps.workflow.type }, { args, reason });
   return { reasons, wasOlder: first.run?.generation === 'older' && first.run.isOpen };

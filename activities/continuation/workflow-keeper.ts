@@ -18,6 +18,8 @@ type Deps = Omit<ContinueDeps, 'look'> & {
   readonly serves: (state: ClusterState) => boolean;
   /** Types of an older version's workflows that are started again from their input. All others are ended. */
   readonly repeated: readonly string[];
+  /** True once a newer worker has started. It ends workflows to take them over, and this worker must not fill those gaps. */
+  readonly isSuperseded: () => Promise<boolean>;
   /** Starts the workflows that belong to no cluster or fleet, unless they run. */
   readonly startOwn: () => Promise<void>;
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
@@ -58,21 +60,27 @@ export function createWorkflowKeeper(deps: Deps) {
 
   /** Runs one work at a time for each workflow, and remembers its result for the report. */
   const attend = (subject: string, work: () => Promise<Continued | undefined>): Promise<void> => {
-    const turn = (working.get(subject) ?? Promise.resolve()).then(work).then((result) => {
+    const turn = (async () => {
+      await working.get(subject);
+      const result = (await deps.isSuperseded()) ? undefined : await work();
       failed.delete(subject);
       if (result === undefined) return;
       continued.set(subject, result);
       warn('a workflow is continued from the store', { workflowId: subject, reason: result.reasons.join('; ') });
-    });
+    })();
     const settled: Promise<unknown> = turn.catch(() => undefined).then(() => working.get(subject) === settled && working.delete(subject));
     working.set(subject, settled);
     return turn;
   };
-  const noteFailure = (subject: string) => (error: unknown) => {
-    const reason = scrub(error instanceof Error ? error.message : String(error));
-    if (failed.get(subject) !== reason) warn('a workflow could not be continued; the worker keeps trying', { workflowId: subject, reason });
-    failed.set(subject, reason);
-  };
+  const noteFailure =
+    (subject: string) =>
+    (error: unknown): undefined => {
+      const reason = scrub(error instanceof Error ? error.message : String(error));
+      if (failed.get(subject) !== reason) {
+        warn('a workflow could not be continued; the worker keeps trying', { workflowId: subject, reason });
+      }
+      failed.set(subject, reason);
+    };
 
   const attendCluster = (name: string, asker?: Asker) =>
     attend(workflow.idOf(name), () => continueCluster({ ...deps, look: marks.look }, name, asker));
@@ -89,7 +97,7 @@ export function createWorkflowKeeper(deps: Deps) {
   /** Lists the clusters and fleets that need a workflow or have one. `current` has the IDs of the open runs that no older version started. */
   const survey = async () => {
     const open = await runs.listOpen();
-    const stored = await records.listUnended().catch((error: unknown) => void noteFailure('store')(error));
+    const stored = await records.listUnended().catch(noteFailure('store'));
     if (stored !== undefined) failed.delete('store');
     const current = new Set(open.filter(({ generation }) => generation !== 'older').map(({ workflowId }) => workflowId));
     const namesOf = ({ type, idOf }: FleetDeps['workflow']) =>

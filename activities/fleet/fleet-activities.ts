@@ -13,6 +13,7 @@ import type { createPlanActivities } from '../watch/plan-activities.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import type { Store } from '../seams/store.ts';
 import type { Services } from '../runtime/services.ts';
+import { listFleets, readFleet, saveFleet } from '../store/fleet-records.ts';
 import { encodeJson, readJson } from '../store/store-json.ts';
 import type { RestingCluster } from '../temporal/lookups.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
@@ -30,13 +31,8 @@ type Deps = Pick<Services, 'records' | 'clusters' | 'now'> & {
     ReturnType<typeof createObserveActivities>;
 };
 
-const PREFIX = 'fleets/';
-const keyOf = (fleet: string): string => `${PREFIX}${fleet}.json`;
 const watchedKeyOf = (fleet: string): string => `fleets-watched/${fleet}.json`;
 const watchedSchema = z.object({ schemaVersion: z.literal(1), at: z.number() });
-
-const envelope = z.looseObject({ schemaVersion: z.literal(1), version: z.int(), waves: z.array(z.unknown()) });
-const fleetSchema = z.custom<FleetState>((value) => envelope.safeParse(value).success);
 
 /** Activities of a fleet: they compare its manifests with the clusters, watch the clusters, and keep its state in the store. */
 export function createFleetActivities({ store, records, clusters, findResting, routed, uptime, now }: Deps) {
@@ -116,16 +112,14 @@ export function createFleetActivities({ store, records, clusters, findResting, r
 
     /** Returns the state of a fleet. If there is no such fleet, returns the names of those that exist. */
     async loadFleet({ name }: { readonly name: string }): Promise<{ readonly state?: FleetState; readonly names?: readonly string[] }> {
-      const state = await readJson(store, keyOf(name), fleetSchema);
-      return state === undefined
-        ? { names: (await store.list(PREFIX)).map((key) => key.slice(PREFIX.length, -'.json'.length)) }
-        : { state };
+      const state = await readFleet(store, name);
+      return state === undefined ? { names: await listFleets(store) } : { state };
     },
 
     /** Returns the fleets that have any of these clusters. */
     async findFleets(request: { readonly clusters: readonly string[] }): Promise<readonly OwningFleet[]> {
       const named = new Set(request.clusters);
-      const fleets = await inBatches(await store.list(PREFIX), 10, (key) => readJson(store, key, fleetSchema));
+      const fleets = await inBatches(await listFleets(store), 10, (name) => readFleet(store, name));
       return fleets
         .filter((state) => state !== undefined)
         .flatMap((state) => {
@@ -136,10 +130,6 @@ export function createFleetActivities({ store, records, clusters, findResting, r
         });
     },
 
-    /** Saves the state of a fleet, unless the store has a later one. */
-    async recordFleet(state: FleetState): Promise<void> {
-      const { version = 0 } = (await readJson(store, keyOf(state.name), fleetSchema)) ?? {};
-      if (version < state.version) await store.put(keyOf(state.name), encodeJson(state));
-    },
+    recordFleet: (state: FleetState): Promise<void> => saveFleet(store, state),
   };
 }

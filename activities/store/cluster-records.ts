@@ -115,7 +115,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
     return records.filter((record) => record !== undefined);
   };
 
-  const records: ClusterRecords = {
+  const self: ClusterRecords = {
     async saveState(state) {
       const { identity, revision, desired, createdAt } = state;
       const [before, record] = [await loadNewest(identity.uid), recordOf(state)];
@@ -124,7 +124,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
         const isFinal = before !== undefined && before.revision >= revision;
         await putRevision(store, identity.uid, { revision, desired, actor, reason, at }, { isFinal });
       }
-      await records.save(record);
+      await self.save(record);
       known.set(identity.uid, { key: recordKey(record), record });
       return record;
     },
@@ -191,7 +191,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
     appendJournal: (uid, ...entries) => appendJournal(store, uid, entries),
     readJournal: (uid) => readJournal(store, uid),
   };
-  return records;
+  return self;
 }
 
 /** Pads the version with zeros, so that keys sort by number. */

@@ -45,7 +45,7 @@ export async function claimStore(
   store: Store,
   { location, generation }: { readonly location: string; readonly generation: number },
 ): Promise<void> {
-  const newest = Math.max(0, ...(await store.list(GENERATIONS)).map((key) => Number.parseInt(key.slice(GENERATIONS.length), 10) || 0));
+  const newest = await findNewestGeneration(store);
   if (newest > generation) {
     throw new StoreVersionError(
       `a newer Slipway has used the store in ${location} (workflow generation ${newest}; this one has ${generation}), so this worker could not manage its clusters. ` +
@@ -55,6 +55,11 @@ export async function claimStore(
   if (newest < generation) await store.createIfAbsent(`${GENERATIONS}${generation}.json`, encodeJson({ schemaVersion: 1 }));
   const { schemaVersion } = versionSchema.parse(parseJson((await store.get(IDENTITY_KEY)) ?? ''));
   if (schemaVersion < SCHEMA_VERSION) await store.put(IDENTITY_KEY, encodeJson({ schemaVersion: SCHEMA_VERSION, id: store.id }));
+}
+
+/** Returns the highest workflow generation whose worker has used the store; 0 for none. */
+export async function findNewestGeneration(store: Store): Promise<number> {
+  return Math.max(0, ...(await store.list(GENERATIONS)).map((key) => Number.parseInt(key.slice(GENERATIONS.length), 10) || 0));
 }
 
 /** Returns from which store this one was copied and when, or undefined if it is no copy. */

@@ -88,8 +88,9 @@ export function createWorkflowRuns({ client, start }: { readonly client: Client;
       for await (const event of eventsBackwards(run)) {
         const { activityTaskScheduledEventAttributes: scheduled, workflowExecutionStartedEventAttributes: started } = event;
         const update = event.workflowExecutionUpdateAcceptedEventAttributes?.acceptedRequest?.input;
-        if (update)
+        if (update) {
           updates.unshift({ name: update.name ?? '', request: (await decode(update.args?.payloads))[0], at: timeOf(event.eventTime) });
+        }
         done.add(String(event.activityTaskCompletedEventAttributes?.scheduledEventId));
         const source = scheduled?.activityType?.name === activity ? scheduled : started;
         if (!source) continue;

@@ -36,7 +36,8 @@ const confirmedAfterMs = 10_000;
  */
 export function judgeState(state: ClusterState | undefined, since: number, specification?: string): Verdict | undefined {
   if (state === undefined || state.phase === 'Deleting') return { action: 'failed', reasons: ['it was deleted or released'] };
-  const { operations, remediations = [], health, paused, holdUps = [], windows } = state;
+  const { operations, remediations = [], health, paused, holdUps = [], windows, movedOn } = state;
+  if (movedOn !== undefined) return { action: 'failed', reasons: [`it has moved on and must be adopted: ${movedOn.reasons.join('; ')}`] };
   if (!hasSpecification(state.desired, specification)) {
     return {
       action: 'failed',

@@ -117,9 +117,9 @@ export function clusterHandle(env: TestWorkflowEnvironment, name: string): Workf
 
 /** Sends an update as the CLI does: again, if Temporal loses it while the workflow continues as new. */
 export function deliverTo(handle: WorkflowHandle, send: Delivery<CommandAccepted>['send']): Promise<CommandAccepted> {
-  const isOpen = async () => ['RUNNING', 'TERMINATED'].includes((await handle.describe()).status.name);
+  const goesOn = async () => ['RUNNING', 'TERMINATED'].includes((await handle.describe()).status.name);
   // An update that times out is not sent again, so that a test's own deadline holds.
-  return deliverUpdate({ send, isOpen, hasWorker: async () => false });
+  return deliverUpdate({ send, isOpen: goesOn, hasWorker: async () => false });
 }
 
 /** Returns a function that sends commands to a cluster's workflow as the actor "tester". */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { listOwnerDuties, type ReleaseFacts } from '../../../../domain/adopt/owner-duties.ts';
+import { listOwnerDuties, type ReleaseFacts } from '../../../../domain/release/owner-duties.ts';
 import { decide } from '../../../../domain/commands/commands.ts';
 import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';

@@ -47,6 +47,7 @@ describe("what a cluster's state means for its fleet", () => {
     ['an earlier remediation does not count', remediated(now + 500), undefined],
     ['a remediation that a person asked for does not count', remediated(now + 2000, { asked: true }), undefined],
     ['it was deleted', undefined, 'failed'],
+    ['it has moved on', { ...rested, movedOn: { reasons: ['the store is older'], since: now } }, 'failed'],
   ])('%s', ([, state, action]) => expect(judgeState(state, now + 1000)?.action).toBe(action));
 });
 

@@ -78,6 +78,6 @@ test.for([
 });
 
 test("an adopted Machine gets the template of the cluster's mark", () => {
-  const machines = base.machines.map((machine) => ({ ...machine, template: 'newer' }));
+  const machines = base.machines.map((each) => ({ ...each, template: 'newer' }));
   expect(withMarkedTemplates(base.machines, markOf({ ...base, machines }))).toEqual(machines);
 });
