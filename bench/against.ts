@@ -11,10 +11,11 @@ import { formatSeconds, median } from './statistics.ts';
  * Compares this checkout with another one, in which `npm ci` has run. They take turns, each with its own Machine images.
  * Create no other cluster meanwhile, because the benchmark moves the tags of slipway/node before each turn.
  *
- *   npm run bench:against -- --checkout ../last-release --rounds 3 --port 19360 --ui-port 19361
+ *   npm run bench:against -- --checkout ../last-release --rounds 3 --port 19360 --ui-port 19361 [--only simulated]
  */
-const flags = readFlags({ checkout: '', rounds: 3, port: 19_360, 'ui-port': 19_361 });
+const flags = readFlags({ checkout: '', only: '', rounds: 3, port: 19_360, 'ui-port': 19_361 });
 if (flags.checkout === '') throw new RangeError('--checkout takes the folder of the checkout to compare with');
+if (!['', 'simulated'].includes(flags.only)) throw new RangeError('--only takes the word simulated');
 
 /** Seconds for each row of the results, such as "create 3 + 3". */
 type Timings = Readonly<Record<string, number>>;
@@ -52,9 +53,16 @@ async function createSimulated(checkout: string): Promise<Timings> {
   return { 'create 200 simulated clusters': seconds };
 }
 
+async function createLarge(checkout: string): Promise<Timings> {
+  const { seconds, output } = await runCommand(process.execPath, [join(checkout, 'bench/large.ts'), '--workers', '997']);
+  say(output.trimEnd());
+  return { 'create one simulated cluster of 1000 Machines': seconds };
+}
+
 type Side = 'theirs' | 'ours';
 const checkouts = { theirs: flags.checkout, ours: thisCheckout };
-const releases = [releaseBefore, newestRelease];
+const releases = flags.only === '' ? [releaseBefore, newestRelease] : [];
+const measures = [...(flags.only === '' ? [create, scaleAndUpgrade] : []), createSimulated, createLarge];
 const keptImage = (side: Side, version: string): string => `slipway-bench/${side}:${version}`;
 
 /** Builds a checkout's Machine images, and keeps them under a second name, because both checkouts use the same names. */
@@ -84,15 +92,13 @@ removeOnSignals();
 const against = (await runCommand('git', ['-C', flags.checkout, 'rev-parse', '--short', 'HEAD'])).output.trim();
 const sides = ['theirs', 'ours'] as const;
 const orders = Array.from({ length: flags.rounds }, (_, round) => (round % 2 === 0 ? sides : sides.toReversed()));
-const turns = orders.flatMap((order) =>
-  [create, scaleAndUpgrade, createSimulated].flatMap((measure) => order.map((side) => ({ side, measure }))),
-);
+const turns = orders.flatMap((order) => measures.flatMap((measure) => order.map((side) => ({ side, measure }))));
 for (const side of sides) await buildImages(side);
 try {
   for (const { side, measure } of turns) await takeTurn(side, measure);
 } finally {
   await useImages('ours');
-  await runCommand('docker', ['rmi', ...sides.flatMap((side) => releases.map((version) => keptImage(side, version)))]);
+  for (const version of releases) await runCommand('docker', ['rmi', ...sides.map((side) => keptImage(side, version))]);
 }
 
 const rows = Object.entries(seconds).map(([work, each]) => {
@@ -100,4 +106,4 @@ const rows = Object.entries(seconds).map(([work, each]) => {
   return [work, formatSeconds(theirs), formatSeconds(ours), (ours / theirs).toFixed(2)];
 });
 printTable(['MEDIANS', against, 'THIS CHECKOUT', 'RATIO'], rows);
-await writeResults({ ...(await describeRun()), against, seconds }, 'against');
+await writeResults({ ...(await describeRun()), against, seconds }, flags.only === '' ? 'against' : 'against-simulated');
