@@ -1,9 +1,15 @@
 import { defined } from '../../api/defined.ts';
-import { decideRunningAdoption, ownerNameOf, roleOf, type RunningAdoption, type RunningCluster } from '../../domain/adopt/adopt-running.ts';
+import {
+  asNode,
+  decideRunningAdoption,
+  ownerNameOf,
+  roleOf,
+  type RunningAdoption,
+  type RunningCluster,
+} from '../../domain/adopt/adopt-running.ts';
 import { withMarkedTemplates, withPools } from '../../domain/adopt/moved-on.ts';
 import type { AdoptableCluster } from '../../domain/recovery/adopt.ts';
-import { countersAfterLoss, withUnfinished, type FoundMachine, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
-import { kindOf } from '../../domain/state/owner.ts';
+import { countersAfterLoss, withUnfinished, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { userSettingsOf } from '../../domain/state/standing.ts';
 import type { ClusterMarks } from '../continuation/cluster-marks.ts';
 import type { HostDeps } from '../hosts/inventory.ts';
@@ -93,7 +99,7 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
       const { desired, machines, keptAside, reasons } = answers
         ? await adoptRunning(deps, { lost, backupAt: createdAt, leavesUnknown, source, signal })
         : fromMachines(lost, createdAt);
-      const named = new Set(nodes.map((node) => node.name));
+      const named = new Set([...nodes, ...machines].map((each) => each.name));
       const unfinished = (await findMachines(deps, lost, signal)).filter((machine) => !named.has(machine.name));
       const all = withUnfinished({ ...lost, desired, machines: withMarkedTemplates(machines, mark) }, unfinished, now());
       const changes = [...reasons, ...unfinished.map((machine) => `Machine ${machine.name} has no Node, and will be removed`)];
@@ -107,9 +113,4 @@ function fromMachines(lost: LostCluster, createdAt: number): RunningAdoption {
   const adoption = decideRunningAdoption({ backup: { ...lost, createdAt }, nodes: lost.found.map(asNode), leavesUnknown: false, source });
   if (adoption.action === 'adopt') return adoption;
   return { ...lost, action: 'adopt', keptAside: [], reasons: ['its API does not answer, and none of its control planes is found'] };
-}
-
-function asNode({ name, version, role, owner, ...place }: FoundMachine) {
-  const annotations = { 'cluster.x-k8s.io/owner-kind': kindOf(role), 'cluster.x-k8s.io/owner-name': owner };
-  return { name, version, place, annotations, labels: {}, taints: [] };
 }

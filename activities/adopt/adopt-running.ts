@@ -4,7 +4,13 @@ import type { Host } from '../../domain/hosts/host.ts';
 import { readSecretsKeys, writingKey } from '../../domain/kubeadm/encryption-config.ts';
 import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
 import { findEncryptionFile } from '../../domain/kubeadm/storage-arguments.ts';
-import { decideRunningAdoption, roleOf, type RunningAdoption, type RunningNode } from '../../domain/adopt/adopt-running.ts';
+import {
+  decideRunningAdoption,
+  roleOf,
+  type RunningAdoption,
+  type RunningNode,
+  withDeletedNodes,
+} from '../../domain/adopt/adopt-running.ts';
 import type { LostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { askFirstServing } from '../etcd/ask-serving.ts';
 import { placeOn } from '../hosts/addresses.ts';
@@ -49,10 +55,13 @@ export async function adoptRunning(deps: Deps, { lost, backupAt, signal, ...how 
     if (host === undefined) return known && !known.ssh ? { uid: known.uid, address: known.address, sshPort: known.sshPort } : undefined;
     return { uid: known?.uid ?? randomUUID(), address: host.address, ...placeOn(host), ...defined({ failureDomain: host.failureDomain }) };
   };
-  const nodes = read.flatMap((node) => {
+  const registered = read.flatMap((node) => {
     const version = listed.find(({ name }) => name === node.name)?.kubeletVersion;
     return version === undefined ? [] : [{ ...node, version, ...defined({ place: placeOf(node.name) }) }];
   });
+  // An old claim makes a host count as found, also if it was reset since.
+  const found = lost.found.filter(({ name, ssh }) => ssh === undefined || hosts.some(({ node }) => node === name));
+  const nodes = withDeletedNodes(registered, { ...lost, found });
   const question = { backup: { ...lost, createdAt: backupAt }, nodes, ...how };
   const { action, reasons, machines } = decideRunningAdoption(question);
   if (action === 'refuse') {

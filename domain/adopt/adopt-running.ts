@@ -8,11 +8,11 @@ import { templateHash } from '../rollout/machine-template.ts';
 import { wantedPublished } from '../rollout/published.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { controlPlanesOf, type Machine } from '../state/machine.ts';
+import { controlPlanesOf, hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { findOwner, kindOf, mapOwners } from '../state/owner.ts';
 import { newestVersion, oldestVersion } from '../version/oldest-version.ts';
 import { withoutReturn } from '../steps/take-back.ts';
-import { stateOfLostCluster, type LostCluster } from '../recovery/lost-cluster.ts';
+import { stateOfLostCluster, type FoundMachine, type LostCluster } from '../recovery/lost-cluster.ts';
 
 /** A Node of the running cluster. `place` is where Slipway can log in to it; undefined if it knows no such host or has no key. */
 export type RunningNode = NamedNode & {
@@ -69,6 +69,28 @@ export function decideRunningAdoption({ backup, nodes, secretsKey, leavesUnknown
   });
   const found = { desired, machines, keptAside };
   return obstacles.length > 0 ? { ...found, action: 'refuse', reasons: obstacles } : { ...found, action: 'adopt', reasons: changes };
+}
+
+/** Describes a machine as its Node would. */
+export function asNode({ name, version, role, owner, ...place }: FoundMachine): RunningNode {
+  const annotations = { 'cluster.x-k8s.io/owner-kind': kindOf(role), 'cluster.x-k8s.io/owner-name': owner };
+  return { name, version, place, annotations, labels: {}, taints: [] };
+}
+
+/**
+ * Adds the machines whose Nodes somebody has deleted, so that they are adopted and remediated instead of removed. These are the ones that
+ * had joined, and the control planes if none has a Node.
+ */
+export function withDeletedNodes(nodes: readonly RunningNode[], { machines, found }: Pick<LostCluster, 'machines' | 'found'>) {
+  const named = new Set(nodes.map(({ name }) => name));
+  const joined = new Map(
+    machines.filter((machine) => hasJoined(machine) && isStaying(machine)).map(({ name, version }) => [name, version]),
+  );
+  const lacksControlPlane = !nodes.some((node) => roleOf(node) === 'control-plane');
+  const deleted = found.filter(
+    ({ name, role }) => !named.has(name) && (joined.has(name) || (role === 'control-plane' && lacksControlPlane)),
+  );
+  return [...nodes, ...deleted.map((machine) => asNode({ ...machine, version: joined.get(machine.name) ?? machine.version }))];
 }
 
 export function ownerNameOf({ annotations }: NamedNode): string | undefined {

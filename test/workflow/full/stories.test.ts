@@ -121,6 +121,15 @@ test.for<readonly [string, Opening, ...Line[]]>([
   ['a lost database keeps a cancel', {}, ['pause'], ['upgrade'], ['cancel'], ['resume'], ['the database is lost']],
   ['an older database keeps a later pause', {}, ['the home is copied'], ['pause'], ['upgrade'], ['an older database is put back']],
   ['an older store takes no rollout back', {}, ['the home is copied'], ['change a pool'], ['an older store is put back']],
+  [
+    'a cluster is adopted whose only control plane has lost its Node',
+    {},
+    ['the home is copied'],
+    ['change a pool'],
+    ['pause'],
+    ['a Node is deleted'],
+    ['an older store is put back'],
+  ],
   ['an older home takes no upgrade back', {}, ['the home is copied'], ['upgrade'], ['an older home is put back']],
   [
     'a newer worker keeps a pause and undoes no create',

@@ -4,7 +4,12 @@ import { breakfixTaint } from '../../../../domain/node/breakfix-taint.ts';
 import { CORDONED_ANNOTATION } from '../../../../domain/node/cordon.ts';
 import { nodeMetadata } from '../../../../domain/node/node-labels.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
-import { decideRunningAdoption, stateOfRunningCluster, type RunningNode } from '../../../../domain/adopt/adopt-running.ts';
+import {
+  decideRunningAdoption,
+  stateOfRunningCluster,
+  type RunningNode,
+  withDeletedNodes,
+} from '../../../../domain/adopt/adopt-running.ts';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';
 import { allocation, now } from '../support/clusters.ts';
@@ -30,6 +35,15 @@ test.for([
   expect(paused).toBeDefined();
   expect(state.machines).toHaveLength(nodes.length);
   expect(planSteps(startOperation(state, { verb: 'apply', onFailure: 'block', ...caller }))).toMatchObject({ action: 'finished' });
+});
+
+test.for([
+  ['a Machine that had joined', backup.machines, 3],
+  ['the only control plane, also if it is new', [], 1],
+] as const)('%s is adopted although its Node was deleted', ([_what, machines, count]) => {
+  const nodes = withDeletedNodes([], { machines, found: backup.machines });
+  expect([decide(nodes).action, decide(nodes).machines.length]).toEqual(['adopt', count]);
+  expect(withDeletedNodes(nodesOf(1, 0), { machines: [], found: wholeCluster(3, 2).machines })).toHaveLength(1);
 });
 
 test('only workers can be left unknown', () => {
