@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import {
   asNode,
   decideRunningAdoption,
+  leftNodes,
   ownerNameOf,
   roleOf,
   type RunningAdoption,
@@ -53,7 +54,7 @@ export async function findAdoptable(
 const source = 'the store';
 
 export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterMarks) {
-  const { records, secrets, workload, now } = deps;
+  const { records, secrets, workload, maintenance, now } = deps;
 
   const readRecord = async (name: string) => {
     const record = await records.findByName(name);
@@ -69,8 +70,8 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
 
   return {
     /**
-     * Finds out what a cluster has become since its stored state, and makes the claims of addresses and hosts follow. Only reads from the
-     * cluster.
+     * Finds out what a cluster has become since its stored state, and makes the claims of addresses and hosts follow. Changes nothing in
+     * the cluster, except that it deletes the Nodes of machines that Slipway has deleted meanwhile.
      * @throws AdmissionRefusedError
      */
     async findMovedCluster({ name, leavesUnknown }: { readonly name: string; readonly leavesUnknown: boolean }): Promise<RunningCluster> {
@@ -80,7 +81,8 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
       const [{ mark }, answers] = await Promise.all([marks.read({ cluster, allocation }), workload.isReady(access, signal)]);
       const found = await findMachines(deps, { identity: cluster, allocation }, signal);
       const nodes = answers ? await workload.readNodes(access, signal) : found.map(asNode);
-      const pools = nodes.flatMap((node) => (roleOf(node) === 'worker' ? (ownerNameOf(node) ?? []) : []));
+      for (const left of leftNodes(nodes, { ...record, found })) await maintenance.deleteNode(access, left, signal);
+      const pools = [...nodes, ...found.map(asNode)].flatMap((node) => (roleOf(node) === 'worker' ? (ownerNameOf(node) ?? []) : []));
       // A value that a command had set is outdated too, and must not stand against the newest manifest.
       const { overrides: _overrides, ...sayings } = userSettingsOf(standing);
       const lost: LostCluster = {

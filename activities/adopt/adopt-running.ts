@@ -4,13 +4,7 @@ import type { Host } from '../../domain/hosts/host.ts';
 import { readSecretsKeys, writingKey } from '../../domain/kubeadm/encryption-config.ts';
 import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
 import { findEncryptionFile } from '../../domain/kubeadm/storage-arguments.ts';
-import {
-  decideRunningAdoption,
-  roleOf,
-  type RunningAdoption,
-  type RunningNode,
-  withDeletedNodes,
-} from '../../domain/adopt/adopt-running.ts';
+import { decideRunningAdoption, roleOf, type RunningAdoption, type RunningNode, completeNodes } from '../../domain/adopt/adopt-running.ts';
 import type { LostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { askFirstServing } from '../etcd/ask-serving.ts';
 import { placeOn } from '../hosts/addresses.ts';
@@ -61,12 +55,12 @@ export async function adoptRunning(deps: Deps, { lost, backupAt, signal, ...how 
   });
   // An old claim makes a host count as found, also if it was reset since.
   const found = lost.found.filter(({ name, ssh }) => ssh === undefined || hosts.some(({ node }) => node === name));
-  const nodes = withDeletedNodes(registered, { ...lost, found });
+  const nodes = completeNodes(registered, { ...lost, found });
   const question = { backup: { ...lost, createdAt: backupAt }, nodes, ...how };
   const { action, reasons, machines } = decideRunningAdoption(question);
   if (action === 'refuse') {
     const otherwise = nodes.some((node) => node.place === undefined && roleOf(node) === 'control-plane')
-      ? `Without all control planes, only a recovery is possible: slipway recover cluster/${cluster.name}`
+      ? 'If a machine is gone for good, delete its Node with kubectl instead.'
       : 'Or pass --leave-unknown to leave these workers running without Slipway.';
     throw new AdmissionRefusedError([...reasons, 'Add missing hosts with slipway host add, and adopt again.', otherwise].join('\n'));
   }

@@ -78,19 +78,30 @@ export function asNode({ name, version, role, owner, ...place }: FoundMachine): 
 }
 
 /**
- * Adds the machines whose Nodes somebody has deleted, so that they are adopted and remediated instead of removed. These are the ones that
- * had joined, and the control planes if none has a Node.
+ * Completes the Nodes from the machines that exist. A Node that has only just joined gets its machine's owner. A machine whose Node was
+ * deleted counts as one if it had joined, or if no control plane has a Node, so that it is remediated instead of removed.
  */
-export function withDeletedNodes(nodes: readonly RunningNode[], { machines, found }: Pick<LostCluster, 'machines' | 'found'>) {
-  const named = new Set(nodes.map(({ name }) => name));
+export function completeNodes(nodes: readonly RunningNode[], { machines, found }: Pick<LostCluster, 'machines' | 'found'>) {
   const joined = new Map(
     machines.filter((machine) => hasJoined(machine) && isStaying(machine)).map(({ name, version }) => [name, version]),
   );
-  const lacksControlPlane = !nodes.some((node) => roleOf(node) === 'control-plane');
-  const deleted = found.filter(
-    ({ name, role }) => !named.has(name) && (joined.has(name) || (role === 'control-plane' && lacksControlPlane)),
+  const others = new Map(
+    found.map((machine) => [machine.name, asNode({ ...machine, version: joined.get(machine.name) ?? machine.version })]),
   );
-  return [...nodes, ...deleted.map((machine) => asNode({ ...machine, version: joined.get(machine.name) ?? machine.version }))];
+  const owned = nodes.map((node) => ({ ...node, annotations: { ...others.get(node.name)?.annotations, ...node.annotations } }));
+  for (const { name } of nodes) others.delete(name);
+  const lacksControlPlane = !owned.some((node) => roleOf(node) === 'control-plane');
+  return [
+    ...owned,
+    ...[...others.values()].filter((node) => joined.has(node.name) || (lacksControlPlane && roleOf(node) === 'control-plane')),
+  ];
+}
+
+/** Returns the Nodes that are left of Machines which Slipway has both made and deleted since the state. Hosts never prove that. */
+export function leftNodes(nodes: readonly NamedNode[], { machines, found }: Pick<LostCluster, 'machines' | 'found'>): readonly string[] {
+  if (controlPlanesOf(found).length === 0 || found.some(({ ssh }) => ssh !== undefined)) return [];
+  const named = new Set([...machines, ...found].map(({ name }) => name));
+  return nodes.filter((node) => !named.has(node.name) && ownerNameOf(node) !== undefined).map(({ name }) => name);
 }
 
 export function ownerNameOf({ annotations }: NamedNode): string | undefined {

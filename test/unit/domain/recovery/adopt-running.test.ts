@@ -8,7 +8,8 @@ import {
   decideRunningAdoption,
   stateOfRunningCluster,
   type RunningNode,
-  withDeletedNodes,
+  completeNodes,
+  leftNodes,
 } from '../../../../domain/adopt/adopt-running.ts';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';
@@ -41,9 +42,23 @@ test.for([
   ['a Machine that had joined', backup.machines, 3],
   ['the only control plane, also if it is new', [], 1],
 ] as const)('%s is adopted although its Node was deleted', ([_what, machines, count]) => {
-  const nodes = withDeletedNodes([], { machines, found: backup.machines });
+  const nodes = completeNodes([], { machines, found: backup.machines });
   expect([decide(nodes).action, decide(nodes).machines.length]).toEqual(['adopt', count]);
-  expect(withDeletedNodes(nodesOf(1, 0), { machines: [], found: wholeCluster(3, 2).machines })).toHaveLength(1);
+  expect(completeNodes(nodesOf(1, 0), { machines: [], found: wholeCluster(3, 2).machines })).toHaveLength(1);
+});
+
+test('a Node that has only just joined gets the owner of its machine', () => {
+  const bare = nodesOf(1, 3).map((node) => ({ ...node, annotations: {} }));
+  expect(decide(bare).action).toBe('refuse');
+  expect(decide(completeNodes(bare, { ...backup, found: wholeCluster(1, 3).machines })).machines).toHaveLength(4);
+});
+
+test("only a Node of Slipway counts as left over, and only if the provider lists the cluster's machines", () => {
+  const [nodes, lost] = [nodesOf(1, 3), { ...backup, found: backup.machines }];
+  expect(leftNodes(nodes, lost)).toEqual([nodes[3]?.name]);
+  expect(leftNodes(nodes, { ...lost, found: [] })).toEqual([]);
+  const foreign = nodes.map((node) => ({ ...node, annotations: {} }));
+  expect(leftNodes(foreign, lost)).toEqual([]);
 });
 
 test('only workers can be left unknown', () => {
