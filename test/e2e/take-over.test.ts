@@ -17,6 +17,7 @@ const releases = [
   ['8f7c8551', [...shared, 'mended'], '0 3 * * *', 6, 'v1.34.4'],
   ['244a7d0f', [...shared, 'mended', 'guarded'], '0 3 * * *', 6, 'v1.37.3'],
   ['d916cd7a', [...shared, 'mended', 'guarded', 'early', 'late'], '0 3 * * *', 6, 'v1.37.3'],
+  ['deb28ec8', [...shared, 'mended', 'guarded', 'early', 'late'], '0 3 * * *', 6, 'v1.37.3'],
 ] as const;
 
 /** `npm test` opens the oldest and the newest installation, and the full run all. */

@@ -38,7 +38,7 @@ beforeAll(async () => {
 
 afterAll(() => lab?.[Symbol.asyncDispose]());
 
-test.for(providers)('a cluster that 0.2.0 made (%s) is taken over, upgraded, and recovered from its backup', async (provider) => {
+test.for(providers)('a cluster that 0.3.0 made (%s) is taken over, upgraded, and recovered from its backup', async (provider) => {
   const installation = installed();
   const { succeed } = installation;
   const { cluster = '', manifest = '', backup = '', machines } = made.get(provider) ?? {};

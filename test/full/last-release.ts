@@ -12,11 +12,11 @@ const thisCheckout = join(import.meta.dirname, '../..');
 const setUp = (checkout: string) =>
   run(process.execPath, [join(checkout, 'setup/main.mjs'), '--only', 'image', '--only', 'hosts', '--kubernetes-version', releaseBefore]);
 
-/** Installs Slipway 0.2.0 from this repository's history, sets it up, and starts it in the installation. */
-export async function startLastRelease({ home, succeed, up }: Installation) {
+/** Installs a release, by default 0.3.0, from this repository's history, sets it up, and starts it in the installation. */
+export async function startLastRelease({ home, succeed, up }: Installation, commit = 'deb28ec8') {
   const folder = join(home.root, 'release');
-  const script = 'mkdir "$0" && git archive d916cd7a | tar -x -C "$0" && cd "$0" && npm ci --prefer-offline --no-audit';
-  await run('sh', ['-c', script, folder], { cwd: thisCheckout });
+  const script = 'mkdir "$0" && git archive "$1" | tar -x -C "$0" && cd "$0" && npm ci --prefer-offline --no-audit';
+  await run('sh', ['-c', script, folder, commit], { cwd: thisCheckout });
   await setUp(folder);
   const released = (args: readonly string[]) => succeed(args, { command: join(folder, 'cli/bin.mjs') });
   const [port, uiPort] = await findFreePorts(2);

@@ -25,7 +25,7 @@ test(
     onTestFinished(lab[Symbol.asyncDispose]);
     const address = lab.freeAddress(200);
 
-    const { released, upgrade } = await startLastRelease(installation);
+    const { released, upgrade } = await startLastRelease(installation, 'd916cd7a');
     await released(lab.importHosts);
     const generated = await released(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--kubernetes-version', releaseBefore]);
     await released(await lab.write(generated));

@@ -9,7 +9,7 @@ import {
 } from '../../../workflows/contracts/contracts.ts';
 
 /** Workflow generation of each release. The next release needs a higher one, so that its workers take over existing clusters. */
-const released = { '8bf4e5a': 1, '8f7c8551': 9, '244a7d0f': 15, d916cd7a: 20 };
+const released = { '8bf4e5a': 1, '8f7c8551': 9, '244a7d0f': 15, d916cd7a: 20, deb28ec8: 27 };
 
 test('the version number (generation) of the current workflow code is higher than that of every release', () => {
   expect(workflowGeneration).toBeGreaterThan(Math.max(...Object.values(released)));
