@@ -53,7 +53,9 @@ test("cancelling the cluster's workflow cancels its operation, and the workflow 
 test("if the store refuses the cluster's record with a conflict, the create is Blocked instead of undone, and another apply completes it", async () => {
   await using world = await startWorld();
   world.failing.set('recordCluster', () => ApplicationFailure.create({ type: 'RecordConflictError', message: 'two writers' }));
-  await apply(desiredCluster('twice', 1, 0), { onFailure: 'undo' });
+  await expect(apply(desiredCluster('twice', 1, 0), { onFailure: 'undo' })).rejects.toMatchObject({
+    cause: { type: 'RecordConflictError' },
+  });
   const blocked = await until('twice', isBlocked);
   expect(currentOperation(blocked)?.evidence).toMatchObject({ error: 'RecordConflictError', message: 'two writers' });
   expect(countCalls(world, 'ensureNetwork')).toBe(0);
