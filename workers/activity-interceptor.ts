@@ -114,8 +114,10 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
   #fail(error: unknown): ApplicationFailure {
     const details: FailureDetails = { attempt: this.#context.info.attempt, watchedMs: this.#watchedMs };
     const type = (error instanceof ApplicationFailure ? error.type : undefined) ?? (error instanceof Error ? error.name : 'Error');
+    // A step waits for room also where a command fails at once, as with a backup.
+    const keepsType = type === 'StoreUnavailableError' || (finalErrors.includes(type) && !this.#isOfStep());
     const failure = ApplicationFailure.create({
-      type: isDiskFull(error) && ![...finalErrors, 'StoreUnavailableError'].includes(type) ? workerDiskFullError : type,
+      type: isDiskFull(error) && !keepsType ? workerDiskFullError : type,
       message: scrub(error instanceof Error ? error.message : String(error)).slice(0, maxMessage),
       nonRetryable: error instanceof ApplicationFailure ? (error.nonRetryable ?? false) : false,
       details: [details],
@@ -130,5 +132,5 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
 /** True if a file on the worker's own computer could not be written for lack of room. */
 function isDiskFull(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
-  return ('code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT')) || isDiskFull(error.cause);
+  return ('code' in error && ['ENOSPC', 'EDQUOT', 'EFBIG'].includes(String(error.code))) || isDiskFull(error.cause);
 }

@@ -89,11 +89,12 @@ test('the timeouts of an activity that was scheduled before a sleep start after 
 });
 
 test.each([
-  ['Error', 'WorkerDiskFullError'],
-  ['StoreUnavailableError', 'StoreUnavailableError'],
-  ['BackupDestinationFullError', 'BackupDestinationFullError'],
-])('an %s that a full disk has caused reaches the workflow as %s', async (name, type) => {
+  ['Error', 'WorkerDiskFullError', 'WorkerDiskFullError'],
+  ['StoreUnavailableError', 'StoreUnavailableError', 'StoreUnavailableError'],
+  ['BackupDestinationFullError', 'WorkerDiskFullError', 'BackupDestinationFullError'],
+])('an %s that a full disk has caused reaches a step as %s, and another workflow as %s', async (name, type, elsewhere) => {
   const cause = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
   const error = Object.assign(new Error('cannot write', { cause }), { name });
   await expect(guarded().run(() => Promise.reject(error))).rejects.toMatchObject({ type });
+  await expect(guarded('backupCluster').run(() => Promise.reject(error))).rejects.toMatchObject({ type: elsewhere });
 });

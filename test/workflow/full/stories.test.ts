@@ -118,6 +118,13 @@ test.for<readonly [string, Opening, ...Line[]]>([
   ['a protected cluster is repaired after a restart', {}, ['protect the cluster'], ['the worker is killed'], ['a kernel hangs', 1]],
   ['a sleep proves no health', soaking, ['change a pool', 0, 'at once'], ['Slipway sleeps']],
   ['a full disk stops no create', {}, ['CI creates another cluster', 0, 'at once'], ['the disk is full']],
+  [
+    'a full disk does not stop the backup before an upgrade',
+    { gate: 'control-plane' },
+    ['upgrade'],
+    ['follow some advice', 0, 'at once'],
+    ['the disk is full'],
+  ],
   ['a lost database keeps a cancel', {}, ['pause'], ['upgrade'], ['cancel'], ['resume'], ['the database is lost']],
   ['an older database keeps a later pause', {}, ['the home is copied'], ['pause'], ['upgrade'], ['an older database is put back']],
   ['an older store takes no rollout back', {}, ['the home is copied'], ['change a pool'], ['an older store is put back']],
