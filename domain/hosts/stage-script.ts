@@ -16,7 +16,9 @@ if [ -e ${softwarePath} ] || [ -e ${idPath} ]; then echo installed; fi`;
 /** Stores the software archive of the next Kubernetes version on the host, from standard input, and extracts its kubeadm. */
 export function receiveStagedScript({ id }: { readonly id: string }): string {
   // --occurrence stops tar after kubeadm. On a slow host, reading the whole archive would exceed the transfer's timeout for silence.
+  // The lock is held by an upgrade that still uses other staged software.
   return `set -eu
+[ ! -d ${stagedFolder} ] || flock ${stagedFolder} true
 rm -rf ${stagedFolder}
 install -d -m 0700 ${stagedFolder}
 cat >${archive}

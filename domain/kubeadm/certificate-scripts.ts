@@ -69,6 +69,8 @@ export function renewalScript({ part, desired, machine }: Renewal): string {
   const names = part === 'etcd' ? ['etcd-server', 'etcd-peer', 'etcd-healthcheck-client'] : ['all'];
   return [
     'set -eu',
+    // Waits for the renewal of an earlier step that was terminated, because two at once could pair a key with the wrong certificate.
+    'exec 9</etc/kubernetes/pki; flock 9',
     'config=$(mktemp)',
     `trap 'rm -f "$config"' EXIT`,
     `printf '%s' ${quote(config)} >"$config"`,

@@ -98,6 +98,17 @@ function ignoring({ node }: UpgradeRequest): string {
   return `--ignore-preflight-errors=${quote(node?.ignorePreflightErrors.join(',') ?? '')}`;
 }
 
+/**
+ * Waits for the script of an earlier step that was terminated, and ends if that has upgraded the Machine. Its last act is to remove the
+ * staged software.
+ */
+function afterEarlierUpgrade({ version }: UpgradeRequest): readonly string[] {
+  return [
+    `if [ -d ${stagedFolder} ]; then exec 9<${stagedFolder}; flock 9; fi`,
+    `if [ ! -e ${stagedKubeadmPath} ] && [ "$(kubelet --version)" = ${quote(`Kubernetes ${version}`)} ]; then exit 0; fi`,
+  ];
+}
+
 const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRequest) => readonly string[]>> = {
   'upload-config': (detail) => [
     `trap 'rm -f ${uploadKubeconfigPath}' EXIT`,
@@ -114,11 +125,13 @@ const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRe
     '}',
     ...(addon === undefined ? ['upgrade coredns', waitForDns, 'upgrade kube-proxy'] : [`upgrade ${quote(addon)}`]),
   ],
-  'node-preflight': (detail, request) => [`${stagedKubeadmPath} upgrade node phase preflight ${ignoring(request)}${detail}`],
+  'node-preflight': (detail, request) => [
+    ...afterEarlierUpgrade(request),
+    `${stagedKubeadmPath} upgrade node phase preflight ${ignoring(request)}${detail}`,
+  ],
   // The old kubelet runs until the API server is upgraded, because a kubelet must never be newer than its API server.
   node: (detail, request) => [
-    // Takes a lock, because kubeadm may still run for an earlier upgrade step that was terminated.
-    `exec 9<${stagedFolder}; flock 9`,
+    ...afterEarlierUpgrade(request),
     `patches=${quote(request.node?.patches.join ?? '')}`,
     `if grep -qsx 'kind: InitConfiguration' ${kubeadmConfigPath}; then patches=${quote(request.node?.patches.init ?? '')}; fi`,
     '[ -d "$patches" ] || patches=',

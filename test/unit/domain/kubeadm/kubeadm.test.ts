@@ -7,7 +7,7 @@ import { z } from 'zod';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { parseManifest } from '../../../../api/read/parse-manifest.ts';
 import { extraArgs } from '../../../../domain/kubeadm/extra-args.ts';
-import { patchesFolder } from '../../../../domain/kubeadm/paths.ts';
+import { patchesFolder, stagedFolder } from '../../../../domain/kubeadm/paths.ts';
 import { renderInitConfig, renderJoinConfig } from '../../../../domain/kubeadm/render-config.ts';
 import { kubeadmOptions } from '../../../../domain/kubeadm/kubeadm-options.ts';
 import { startupProbePatches } from '../../../../domain/kubeadm/static-pods.ts';
@@ -229,6 +229,17 @@ describe('kubeadm scripts', () => {
     });
     expect(run.status).toBe(status);
     expect(run.stdout).toMatch(/addon|refused/);
+  });
+
+  test.each([
+    ['node-preflight', 'v1.34.4', 0],
+    ['node', 'v1.34.4', 0],
+    ['node-preflight', 'v1.33.13', 127],
+  ] as const)('the script for %s waits for that of a terminated step; if that leaves %s, it exits with %i', (part, left, status) => {
+    const earlier = 'staged=$(mktemp -d); exec 8<$staged; flock 8; { sleep 0.2; rm -r $staged; } & exec 8<&-';
+    const later = upgradeScript({ part, version: 'v1.34.4' }).replaceAll(stagedFolder, '$staged');
+    const input = `kubelet() { [ -d $staged ] || echo Kubernetes ${left}; }\n${earlier}\n${later.split('\npatches=')[0]}${part === 'node' ? '\nexit 9' : ''}`;
+    expect(spawnSync('sh', { input }).status).toBe(status);
   });
 
   test('the kubeadm reset script matches its golden file, and does not remove the etcd member', async () => {
