@@ -10,7 +10,10 @@ export const interruptions: readonly string[] = [workerLostError, 'WorkerShutdow
 /** Names of errors of a step whose workflow was terminated or could not start. */
 const lostSteps: readonly string[] = ['StepTerminatedError', 'StepUnderWayError'];
 
+/** Error name for a secret that the store lacks, as an older copy of it does. */
+const lostSecret = 'SecretNotFoundError';
+
 /** True if an error is Slipway's own. It says nothing about the cluster, so it leads neither to an undo nor to a harder remediation. */
 export function isOwnFailure(error: string | undefined): boolean {
-  return error !== undefined && (interruptions.includes(error) || lostSteps.includes(error));
+  return error !== undefined && [...interruptions, ...lostSteps, lostSecret].includes(error);
 }

@@ -92,6 +92,7 @@ test('an operation does not succeed while surge Machines still have to be create
 test.each([
   ['KubeadmFailedError', 'Blocked', 'Undoing'],
   ['StepTerminatedError', 'Blocked', 'Blocked'],
+  ['SecretNotFoundError', 'Blocked', 'Blocked'],
   ['StepUnderWayError', 'Blocked', 'Blocked'],
   ['WorkerLostError', 'Blocked', 'Blocked'],
   ['StoreUnavailableError', 'Blocked', 'Blocked'],
