@@ -70,8 +70,8 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
 
   return {
     /**
-     * Finds out what a cluster has become since its stored state, and makes the claims of addresses and hosts follow. Changes nothing in
-     * the cluster, except that it deletes the Nodes of machines that Slipway has deleted meanwhile.
+     * Reads the present Machines, versions and replicas of a cluster that has moved on, and updates its claims of addresses and hosts. Its
+     * only change in the cluster is to delete the Nodes that `leftNodes` returns.
      * @throws AdmissionRefusedError
      */
     async findMovedCluster({ name, leavesUnknown }: { readonly name: string; readonly leavesUnknown: boolean }): Promise<RunningCluster> {

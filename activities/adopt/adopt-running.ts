@@ -53,7 +53,7 @@ export async function adoptRunning(deps: Deps, { lost, backupAt, signal, ...how 
     const version = listed.find(({ name }) => name === node.name)?.kubeletVersion;
     return version === undefined ? [] : [{ ...node, version, ...defined({ place: placeOf(node.name) }) }];
   });
-  // An old claim makes a host count as found, also if it was reset since.
+  // Keeps only hosts that still run their Node, because `lost.found` comes from claims, which may be older than a host's reset.
   const found = lost.found.filter(({ name, ssh }) => ssh === undefined || hosts.some(({ node }) => node === name));
   const nodes = completeNodes(registered, { ...lost, found });
   const question = { backup: { ...lost, createdAt: backupAt }, nodes, ...how };

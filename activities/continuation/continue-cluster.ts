@@ -105,8 +105,8 @@ async function findMovedOn(deps: ContinueDeps, first: Inspected, again: () => Pr
 }
 
 /**
- * Ends the steps of a run's generation that Temporal lists, and those of the states, because the list lags behind. Steps of a later
- * generation belong to a workflow that another worker has started meanwhile.
+ * Terminates the step workflows of `run`'s generation. It takes their IDs from Temporal's list and from the cluster's state, because the
+ * list lags behind. Steps of a later generation stay, because another worker has started them.
  */
 async function endSteps({ runs, workflow }: ContinueDeps, state: ClusterState, run: Inspected['run'], reason: string): Promise<void> {
   const listed = (await runs.listOpen(`${workflow.idOf(state.identity.name)}/`)).filter(({ type }) => workflow.steps.includes(type));

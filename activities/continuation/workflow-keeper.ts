@@ -18,9 +18,9 @@ type Deps = Omit<ContinueDeps, 'look'> & {
   readonly serves: (state: ClusterState) => boolean;
   /** Types of an older version's workflows that are started again from their input. All others are ended. */
   readonly repeated: readonly string[];
-  /** True once a newer worker has started. It ends workflows to take them over, and this worker must not fill those gaps. */
+  /** True once a newer worker has used the store. This worker must then not restart the workflows that the newer one terminates. */
   readonly isSuperseded: () => Promise<boolean>;
-  /** Starts the workflows that belong to no cluster or fleet, unless they run. */
+  /** Starts the installation's own workflow, `acceptReaders`, unless it runs. */
   readonly startOwn: () => Promise<void>;
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
 };
@@ -90,7 +90,7 @@ export function createWorkflowKeeper(deps: Deps) {
     const reason = 'an older version ran it';
     const args = deps.repeated.includes(run.type) ? await runs.readArguments(run) : undefined;
     if (args === undefined) await runs.end(run, reason);
-    // Another worker may have replaced the run already.
+    // Compares the run IDs, because another worker may have restarted this workflow since it was listed.
     else if ((await runs.find(run.workflowId))?.runId === run.runId) await runs.begin(run, { args, reason, replaces: true });
   };
 
@@ -106,7 +106,7 @@ export function createWorkflowKeeper(deps: Deps) {
     const running = namesOf(fleets.workflow);
     const unfinished = await inBatches(await listFleets(fleets.store), sideBySide, async (name) => {
       if (running.includes(name)) return [];
-      // A fleet that cannot be read counts as unfinished, so that its failure is reported and hides no other.
+      // Counts an unreadable fleet as unfinished, so that `continueFleet` reports the error and the other fleets are still listed.
       return readFleet(fleets.store, name).then(
         (state) => (state && currentWave(state) ? [name] : []),
         () => [name],
@@ -130,9 +130,9 @@ export function createWorkflowKeeper(deps: Deps) {
     await attendEach(clusters, workflow.idOf, attendCluster);
     await attendEach(fleetNames, fleets.workflow.idOf, (name) => attend(fleets.workflow.idOf(name), () => continueFleet(fleets, name)));
     const others = open.filter(({ generation, type, startedAt, workflowId }) => {
-      // A step is ended with its cluster's workflow, and here only if that has missed it.
-      const isOfOlder = workflow.steps.includes(type) && !current.has(workflowId.split('/', 2).join('/'));
-      const isOwn = type === workflow.type || type === fleets.workflow.type || isOfOlder;
+      // `continueCluster` ends older steps. This round ends only those that are left after their cluster was taken over.
+      const isStepOfOlderCluster = workflow.steps.includes(type) && !current.has(workflowId.split('/', 2).join('/'));
+      const isOwn = type === workflow.type || type === fleets.workflow.type || isStepOfOlderCluster;
       return generation === 'older' && !isOwn && (!wasSure || deps.now() - startedAt > olderRequestMs || failed.has(workflowId));
     });
     await inBatches(others, sideBySide, (run) => attend(run.workflowId, () => takeOver(run)).catch(noteFailure(run.workflowId)));

@@ -78,8 +78,8 @@ export function asNode({ name, version, role, owner, ...place }: FoundMachine): 
 }
 
 /**
- * Completes the Nodes from the machines that exist. A Node that has only just joined gets its machine's owner. A machine whose Node was
- * deleted counts as one if it had joined, or if no control plane has a Node, so that it is remediated instead of removed.
+ * Fills in what `nodes` lack from the provider's machines (`found`). A Node without owner annotations gets those of its machine. A machine
+ * without a Node is added if it had joined, or if it is a control plane and none has a Node. Adoption then keeps it for remediation.
  */
 export function completeNodes(nodes: readonly RunningNode[], { machines, found }: Pick<LostCluster, 'machines' | 'found'>) {
   const joined = new Map(
@@ -97,7 +97,10 @@ export function completeNodes(nodes: readonly RunningNode[], { machines, found }
   ];
 }
 
-/** Returns the Nodes that are left of Machines which Slipway has both made and deleted since the state. Hosts never prove that. */
+/**
+ * Returns the names of Nodes that have Slipway's owner annotation, but neither a stored Machine nor a machine at the provider. Returns none
+ * on hosts, because their list comes from the store too, or if the provider lists no control plane.
+ */
 export function leftNodes(nodes: readonly NamedNode[], { machines, found }: Pick<LostCluster, 'machines' | 'found'>): readonly string[] {
   if (controlPlanesOf(found).length === 0 || found.some(({ ssh }) => ssh !== undefined)) return [];
   const named = new Set([...machines, ...found].map(({ name }) => name));

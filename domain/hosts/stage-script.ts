@@ -16,7 +16,7 @@ if [ -e ${softwarePath} ] || [ -e ${idPath} ]; then echo installed; fi`;
 /** Stores the software archive of the next Kubernetes version on the host, from standard input, and extracts its kubeadm. */
 export function receiveStagedScript({ id }: { readonly id: string }): string {
   // --occurrence stops tar after kubeadm. On a slow host, reading the whole archive would exceed the transfer's timeout for silence.
-  // The lock is held by an upgrade that still uses other staged software.
+  // flock waits for a running upgrade script, which needs the folder that this script replaces.
   return `set -eu
 [ ! -d ${stagedFolder} ] || flock ${stagedFolder} true
 rm -rf ${stagedFolder}

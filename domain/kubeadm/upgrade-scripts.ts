@@ -99,8 +99,8 @@ function ignoring({ node }: UpgradeRequest): string {
 }
 
 /**
- * Waits for the script of an earlier step that was terminated, and ends if that has upgraded the Machine. Its last act is to remove the
- * staged software.
+ * Returns shell lines that wait for an upgrade script which a terminated step has left running. They exit with 0 if that script has
+ * succeeded, which shows in the kubelet's new version and in the removal of the staged software.
  */
 function afterEarlierUpgrade({ version }: UpgradeRequest): readonly string[] {
   return [

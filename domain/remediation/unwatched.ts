@@ -8,8 +8,8 @@ import { lateStarts } from './late-starts.ts';
 export type Watched = { readonly since: number; readonly at: number };
 
 /**
- * Restarts the delays of health signals and the deadlines of operations that began before the last gap in watching. An answer that is
- * missing or late proves nothing, because a gap may have followed it.
+ * Moves `watchedSince` to the end of the worker's last gap in watching, which restarts earlier delays of health signals and deadlines of
+ * operations. If `watched` is missing or older than `longestGapMs`, the gap counts as lasting until `now`.
  */
 export function recordWatched(state: ClusterState, watched: Watched | undefined, now: number): ClusterState {
   const since = watched === undefined || now - watched.at > longestGapMs ? now : watched.since;

@@ -10,7 +10,7 @@ export const interruptions: readonly string[] = [workerLostError, 'WorkerShutdow
 /** Names of errors of a step whose workflow was terminated or could not start. */
 const lostSteps: readonly string[] = ['StepTerminatedError', 'StepUnderWayError'];
 
-/** Error name for a secret that the store lacks, as an older copy of it does. */
+/** Error name for a secret that is missing from the store, usually because an older copy of the store was put back. */
 const lostSecret = 'SecretNotFoundError';
 
 /** True if an error is Slipway's own. It says nothing about the cluster, so it leads neither to an undo nor to a harder remediation. */

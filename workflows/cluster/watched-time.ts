@@ -7,7 +7,7 @@ import type { createUptimeActivities } from '../../activities/watch/uptime-activ
 
 const { findWatchedTime } = proxyActivities<ReturnType<typeof createUptimeActivities>>({ ...chore, summary: 'look for gaps in watching' });
 
-/** Starts the remediations that are due, unless their delays have run out in a gap in watching. */
+/** Starts the remediations that are due. Before it restarts or replaces a Machine, `lookForGap` may start their delays anew. */
 export async function remediateWatched(inbox: ClusterInbox): Promise<void> {
   const before = inbox.current();
   const after = beginRemediations(before, Date.now());
@@ -18,7 +18,7 @@ export async function remediateWatched(inbox: ClusterInbox): Promise<void> {
 
 /**
  * Asks the cluster's worker whether it has been watching, because this workflow's timers also run while the worker is stopped or asleep.
- * @returns true if a gap has restarted delays or deadlines
+ * @returns true if the state's `watchedSince` has moved
  */
 export async function lookForGap(inbox: ClusterInbox): Promise<boolean> {
   const { identity: cluster, allocation, watchedSince } = inbox.current();
