@@ -94,39 +94,52 @@ export function createWorkflowKeeper(deps: Deps) {
     else if ((await runs.find(run.workflowId))?.runId === run.runId) await runs.begin(run, { args, reason, replaces: true });
   };
 
+  const hasWorkflow = async (workflowId: string): Promise<boolean> => {
+    const run = await runs.find(workflowId);
+    return run?.isOpen === true && run.generation !== 'older';
+  };
+
+  /** Lists the clusters and fleets that need a workflow, as the store has them. `running` fleets are not read, and count among them. */
+  const listStored = async (running: readonly string[] = []) => {
+    const stored = await records.listUnended().catch(noteFailure('store'));
+    if (stored !== undefined) failed.delete('store');
+    const others = (await listFleets(fleets.store)).filter((name) => !running.includes(name));
+    // Counts an unreadable fleet as unfinished, so that `continueFleet` reports the error and the other fleets are still listed.
+    const unfinished = await inBatches(others, sideBySide, (name) =>
+      readFleet(fleets.store, name).then(
+        (state) => (state && currentWave(state) ? [name] : []),
+        () => [name],
+      ),
+    );
+    const clusters = (stored ?? []).filter(needsWorkflow).map(({ identity }) => identity.name);
+    const fleetNames = [...running, ...unfinished.flat()];
+    return { stored: stored ?? [], clusters, fleetNames, ids: [...clusters.map(workflow.idOf), ...fleetNames.map(fleets.workflow.idOf)] };
+  };
+
   /** Lists the clusters and fleets that need a workflow or have one. `current` has the IDs of the open runs that no older version started. */
   const survey = async () => {
     const open = await runs.listOpen();
-    const stored = await records.listUnended().catch(noteFailure('store'));
-    if (stored !== undefined) failed.delete('store');
     const current = new Set(open.filter(({ generation }) => generation !== 'older').map(({ workflowId }) => workflowId));
     const namesOf = ({ type, idOf }: FleetDeps['workflow']) =>
       open.filter((run) => run.type === type).map(({ workflowId }) => workflowId.slice(idOf('').length));
-    const clusters = [...new Set([...(stored ?? []).filter(needsWorkflow).map(({ identity }) => identity.name), ...namesOf(workflow)])];
-    const running = namesOf(fleets.workflow);
-    const unfinished = await inBatches(await listFleets(fleets.store), sideBySide, async (name) => {
-      if (running.includes(name)) return [];
-      // Counts an unreadable fleet as unfinished, so that `continueFleet` reports the error and the other fleets are still listed.
-      return readFleet(fleets.store, name).then(
-        (state) => (state && currentWave(state) ? [name] : []),
-        () => [name],
-      );
-    });
-    return { open, stored, current, clusters, fleetNames: [...running, ...unfinished.flat()] };
+    const { stored, clusters, fleetNames } = await listStored(namesOf(fleets.workflow));
+    return { open, stored, current, clusters: [...new Set([...clusters, ...namesOf(workflow)])], fleetNames };
   };
 
-  const round = async (): Promise<void> => {
+  /** @param isAsked a person waits for the result, so a workflow that has only just ended must not be missed in Temporal's list */
+  const round = async (isAsked: boolean): Promise<void> => {
     const wasSure = isSure;
     isSure = false;
     const known = new Map(seen);
-    const { open, stored = [], current, clusters, fleetNames } = await survey();
+    const { open, stored, current, clusters, fleetNames } = await survey();
     const isInDoubt = !wasSure || stored.some(({ identity, version }) => version < (known.get(identity.uid) ?? 0));
     if (isInDoubt) marks.distrustAll();
     if (!wasSure) await deps.startOwn();
-    const attendEach = (names: readonly string[], idOf: (name: string) => string, work: (name: string) => Promise<void>) => {
-      const due = names.filter((name) => isInDoubt || !current.has(idOf(name)) || failed.has(idOf(name)));
-      return inBatches(due, sideBySide, (name) => work(name).catch(noteFailure(idOf(name))));
-    };
+    const isDue = async (id: string) => isInDoubt || !current.has(id) || failed.has(id) || (isAsked && !(await hasWorkflow(id)));
+    const attendEach = (names: readonly string[], idOf: (name: string) => string, work: (name: string) => Promise<void>) =>
+      inBatches(names, sideBySide, async (name) => {
+        if (await isDue(idOf(name))) await work(name).catch(noteFailure(idOf(name)));
+      });
     await attendEach(clusters, workflow.idOf, attendCluster);
     await attendEach(fleetNames, fleets.workflow.idOf, (name) => attend(fleets.workflow.idOf(name), () => continueFleet(fleets, name)));
     const others = open.filter(({ generation, type, startedAt, workflowId }) => {
@@ -141,23 +154,27 @@ export function createWorkflowKeeper(deps: Deps) {
     if (isRunning) for (const uid of seen.keys()) void marks.update(uid);
   };
 
-  const tryRound = (): Promise<void> => inTurn(never, round).then(() => void failed.delete('installation'), noteFailure('installation'));
+  const tryRound = (isAsked = false): Promise<void> =>
+    inTurn(never, () => round(isAsked)).then(() => void failed.delete('installation'), noteFailure('installation'));
 
   const listUnmanaged = async (): Promise<readonly Unmanaged[]> => {
-    const { stored = [], current, clusters, fleetNames } = await survey();
-    const missing = [...clusters.map(workflow.idOf), ...fleetNames.map(fleets.workflow.idOf)].filter((id) => !current.has(id));
-    const found = await inBatches(missing, sideBySide, async (subject) => {
-      const run = await runs.find(subject);
-      const reason = `has no workflow of this version${failed.has(subject) ? `: ${failed.get(subject)}` : ''}`;
-      return run?.isOpen === true && run.generation !== 'older' ? [] : [{ subject, reason, hasMovedOn: false }];
-    });
+    const { stored, ids } = await listStored();
+    const missing = (await inBatches(ids, sideBySide, async (id) => ((await hasWorkflow(id)) ? [] : [id]))).flat();
+    // Reads the store again, because a workflow may have ended in order meanwhile.
+    const needed = new Set(missing.length === 0 ? [] : (await listStored()).ids);
+    const found = missing
+      .filter((id) => needed.has(id))
+      .map((subject) => {
+        const reason = `has no workflow of this version${failed.has(subject) ? `: ${failed.get(subject)}` : ''}`;
+        return { subject, reason, hasMovedOn: false };
+      });
     const moved = stored.flatMap(({ identity, work }) =>
       work?.movedOn === undefined
         ? []
         : [{ subject: workflow.idOf(identity.name), reason: `has moved on: ${work.movedOn.reasons.join('; ')}`, hasMovedOn: true }],
     );
     const unread = failed.has('store') ? [{ subject: 'store', reason: `cannot be read: ${failed.get('store')}`, hasMovedOn: false }] : [];
-    return [...unread, ...found.flat(), ...moved];
+    return [...unread, ...found, ...moved];
   };
 
   return {
@@ -173,7 +190,7 @@ export function createWorkflowKeeper(deps: Deps) {
     },
 
     async continueAll(): Promise<Report> {
-      await tryRound();
+      await tryRound(true);
       const unmanaged = await listUnmanaged();
       const news = [...continued].map(([subject, { reasons, wasOlder }]) => ({ subject, reason: reasons.join('; '), wasOlder }));
       continued.clear();

@@ -79,7 +79,8 @@ function overOlderStore(stored: Stored | undefined, state: ClusterState, now: nu
   const known = new Set(stored?.machines.map(({ uid }) => uid));
   const isSame = stored?.identity.uid === state.identity.uid;
   const isComplete = isSame && stored.revision === state.revision && state.machines.every(({ uid }) => known.has(uid));
-  if (isComplete || state.phase === 'Deleting') return state;
+  // Only a person's deletion goes on. The undo of a create may be the result of what the store lacks.
+  if (isComplete || (state.phase === 'Deleting' && state.operations.every(({ phase }) => phase !== 'Undoing'))) return state;
   return withMovedOn(
     state,
     [isSame ? "the store lacks its latest changes, which Temporal's database has" : 'the store was copied before its creation'],

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { refuseNext } from '../../workers/refuse-older-commands.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
+import { clusterQuery } from '../../workflows/contracts/messages.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { env, startWithCluster } = useClusters();
+const { env, handleOf, startWithCluster } = useClusters();
 const { signal } = new AbortController();
 
 const startOlder = (type: string, taskQueue: string) =>
@@ -23,5 +24,7 @@ test('an older recovery is left to the take-over, and a queue with a worker to t
   expect((await recovery.describe()).status.name).toBe('RUNNING');
   await recovery.terminate();
   await using _world = await startWithCluster('served', 1, 0);
+  // Temporal knows a worker only from its first poll.
+  await handleOf('served').query(clusterQuery);
   expect(await refuseNext(env().client, controlTaskQueue, signal)).toBe('served');
 });

@@ -19,6 +19,10 @@ const older = (run: LastRun): LastRun => ({ ...run, generation: 'older' });
 const closed = (run: LastRun): LastRun => ({ ...run, isOpen: false });
 const deleting = startOperation(base, { verb: 'delete', actor: 'ada', onFailure: 'block', now: 1 });
 const deleted = at(30, { phase: 'Deleting', operations: deleting.operations.map((each) => ({ ...each, phase: 'Succeeded' })) });
+const undoing = at(30, {
+  phase: 'Deleting',
+  operations: deleting.operations.map((each) => ({ ...each, verb: 'create', phase: 'Undoing' })),
+});
 const paused = { paused: { actor: 'ada', at: 1 } };
 const namesake = at(5, { identity: { ...base.identity, uid: 'later' }, createdAt: base.createdAt + 1 });
 
@@ -39,6 +43,7 @@ test.for<readonly [string, Stored | undefined, LastRun | undefined, string]>([
   ['an older store lacks a revision', whole(at(10)), open(at(20, { revision: 9 })), 'continue 20, without its steps, moved on'],
   ['an older store lacks the cluster', undefined, open(at(20)), 'continue 20, without its steps, moved on'],
   ['an older store lacks the deletion', whole(at(10)), closed(open(deleted)), 'continue 30, without its steps'],
+  ['an older store lacks a cluster that is being undone', undefined, open(undoing), 'continue 30, without its steps, moved on'],
   ['a deleted cluster needs no workflow', whole(deleted), closed(open(deleted)), 'leave'],
   ['an older version continues from the store', whole(at(10)), older(open(at(10))), 'continue 10, without its steps'],
   [
