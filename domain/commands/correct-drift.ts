@@ -5,16 +5,36 @@ import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Drift } from '../state/control-plane-health.ts';
 import { forgetDrift } from '../state/forget-health.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
-import { ownerOfControlPlane, ownerOf } from '../state/owner.ts';
+import { ownerOfControlPlane, ownerOf, type Owner, machinesOf, ownersIn } from '../state/owner.ts';
 import type { StepKind } from '../state/step.ts';
 import { publishedBefore } from '../rollout/published.ts';
 import { mayRemediate } from '../remediation/decide-remediation.ts';
 import { isWaitingForWindow } from '../state/windows.ts';
+import { hasRank } from '../state/operation-kinds.ts';
+import { isStaying } from '../state/machine.ts';
+import { lacksMachines } from '../plan/name-machines.ts';
+import { touchesOwner } from '../state/scope.ts';
 
 /** Starts an operation that restores settings which were removed or changed outside of Slipway. */
 export function correctDrift(state: ClusterState, now: number): ClusterState {
   if (!mayRemediate(state) || state.health?.quorumLost !== undefined) return state;
-  return uncordonPatched(applyMissingSettings(restoreSettings(state, now), now), now);
+  return uncordonPatched(applyMissingSettings(restoreSettings(finishAdoption(state, now), now), now), now);
+}
+
+/**
+ * Starts an operation for the Machines that an adoption has found half made or missing. The adoption itself changes nothing, and an apply
+ * of the same manifest would start no operation.
+ */
+function finishAdoption(state: ClusterState, now: number): ClusterState {
+  const isUntouchedSince = (owner: Owner): boolean => {
+    const last = state.operations.findLast(({ scope }) => touchesOwner(scope, owner));
+    return hasRank(last, 'set-up') && last?.phase === 'Succeeded';
+  };
+  const scope = ownersIn(state.desired).filter(
+    (owner) => isUntouchedSince(owner) && (lacksMachines(state, owner) || !machinesOf(state.machines, owner).every(isStaying)),
+  );
+  const reason = 'the adoption has found Machines that are half made or missing';
+  return scope.length === 0 ? state : startAutomatic(state, { verb: 'scale', scope, reason, now });
 }
 
 /**

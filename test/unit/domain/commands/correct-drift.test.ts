@@ -5,7 +5,7 @@ import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { publishedBefore } from '../../../../domain/rollout/published.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { ControlPlaneHealth, Drift } from '../../../../domain/state/control-plane-health.ts';
-import { now } from '../support/clusters.ts';
+import { now, withMachine, withOperations, without } from '../support/clusters.ts';
 import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { starts } from '../support/steps.ts';
 import { scaled } from '../support/commands.ts';
@@ -72,4 +72,14 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
     const upgrading = { ...growing, operations: growing.operations.map(({ scope: _scope, ...operation }) => operation) };
     expect(begun(upgrading)).toEqual([]);
   });
+});
+
+test.for([
+  ['is half made', withMachine(atRest, 'w-1', { phase: 'Bootstrapping', deletion: { actor: 'slipway', at: now } })],
+  ['is missing', without(atRest, 'w-1')],
+] as const)('a Machine that %s after an adoption gets an operation once the cluster is resumed', ([, found]) => {
+  const state = withOperations(found, { verb: 'adopt' });
+  expect(begun({ ...state, paused: { actor: 'ada', at: now } })).toEqual([]);
+  expect(begun(state)).toMatchObject([{ verb: 'scale', actor: 'slipway', scope: [poolOwner] }]);
+  expect(begun(react(state, now + 1))).toEqual([]);
 });
