@@ -6,7 +6,7 @@ import type { InstalledRelease } from '../state/installed-release.ts';
 import { isStaying } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { ownerOf } from '../state/owner.ts';
-import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
+import { runningSteps, type LanePlan, type WantedStep } from '../state/plan-parts.ts';
 import { touchesOwner } from '../state/scope.ts';
 
 /** Returns a hash that changes whenever a release has to be upgraded. */
@@ -44,7 +44,10 @@ export function planReleases(state: ClusterState, operation: Operation): LanePla
   const { leaving, coming } = pendingReleases(state);
   const gone = leaving.at(-1);
   if (gone !== undefined) {
-    return { start: [{ kind: 'UninstallRelease', release: releaseKey(gone), reasons: ['the manifest no longer has it'] }], waiting: [] };
+    return {
+      start: [{ kind: 'UninstallRelease', purpose: 'settings', release: releaseKey(gone), reasons: ['the manifest no longer has it'] }],
+      waiting: [],
+    };
   }
   const [next, second] = coming;
   if (next === undefined) return { start: [], waiting: [] };
@@ -71,7 +74,7 @@ function whatComesFirst(state: ClusterState, { scope }: Operation): string | und
   return isComing ? 'the new Nodes' : undefined;
 }
 
-function installStep(release: HelmRelease, installed: InstalledRelease | undefined): PlannedStep {
+function installStep(release: HelmRelease, installed: InstalledRelease | undefined): WantedStep {
   const why =
     installed === undefined
       ? 'it is new in the manifest'
@@ -79,7 +82,7 @@ function installStep(release: HelmRelease, installed: InstalledRelease | undefin
         ? 'its last change did not finish, etcd was restored, or the endpoint is new'
         : 'it has changed';
   const reasons = [`chart ${release.chartName} ${release.fetched?.version ?? ''}`.trim(), why];
-  return { kind: 'InstallRelease', release: releaseKey(release), brings: releaseHash(release), reasons };
+  return { kind: 'InstallRelease', purpose: 'settings', release: releaseKey(release), brings: releaseHash(release), reasons };
 }
 
 /** Returns a warning for each chart that does not support the cluster's Kubernetes version, or the next one. */

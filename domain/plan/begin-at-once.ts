@@ -23,7 +23,7 @@ export function withinRoom(state: ClusterState, plan: ClusterStepPlan): ClusterS
  * Selects the steps that start now, within the limit on concurrent steps on worker Machines. Joins go first, so that few Machines are half
  * finished. Other steps start later in batches, because each start saves the whole cluster state.
  */
-export function beginAtOnce(state: ClusterState, start: readonly PlannedStep[]): readonly PlannedStep[] {
+export function beginAtOnce<Planned extends PlannedStep>(state: ClusterState, start: readonly Planned[]): readonly Planned[] {
   const room = roomOnWorkers(state);
   const many = start.filter((step) => isOnWorker(state, step));
   if (many.length <= room) return start;

@@ -12,12 +12,12 @@ import { outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.
 import { withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
 import type { Step, StepKind } from '../state/step.ts';
 import { defined } from '../../api/defined.ts';
-import type { LanePlan, PlannedStep } from '../state/plan-parts.ts';
+import type { LanePlan, WantedStep } from '../state/plan-parts.ts';
 import { hostUpdates } from '../steps/step-kinds.ts';
 import { planControlPlaneLane } from './control-plane-lane.ts';
 import { guardSteps } from './guard-steps.ts';
 import type { PlanFacts } from './plan-facts.ts';
-import { isBusyJoining, reasonToGo } from './worker-lanes.ts';
+import { isBusyJoining, removeLeaving } from './worker-lanes.ts';
 import { waitingPlan, toStepPlan, type StepPlan } from './step-plan.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 
@@ -153,7 +153,7 @@ function replaceControlPlanes(state: ClusterState, operation: Operation, facts: 
 /** Order in which Machines that have not joined are chosen as replacements: those closest to joining come first. */
 const order: readonly MachinePhase[] = ['Bootstrapping', 'Provisioned', 'Provisioning', 'Pending'];
 
-function replaceWorkers(state: ClusterState, operation: Operation, deployment: DesiredMachineDeployment): readonly PlannedStep[] {
+function replaceWorkers(state: ClusterState, operation: Operation, deployment: DesiredMachineDeployment): readonly WantedStep[] {
   const replicas = replicasToRestore(state, operation, { role: 'worker', name: deployment.name });
   if (replicas === undefined) return [];
   const own = workersOf(state.machines, deployment.name);
@@ -167,15 +167,15 @@ function replaceWorkers(state: ClusterState, operation: Operation, deployment: D
     .filter((machine) => !hasJoined(machine) && !isStuck(state, operation, machine) && !outdated.has(machine.name))
     .toSorted((a, b) => order.indexOf(a.phase) - order.indexOf(b.phase));
   return [
-    ...leaving.map((machine): PlannedStep => ({ kind: 'RemoveMachine', machine: machine.name, reasons: [reasonToGo(machine)] })),
+    ...leaving.map(removeLeaving),
     ...coming
       .slice(0, room)
-      .map((machine): PlannedStep =>
-        isMade(machine) ? { kind: 'JoinWorker', machine: machine.name, reasons: [reason] } : provision(machine),
+      .map((machine): WantedStep =>
+        isMade(machine) ? { kind: 'JoinWorker', purpose: 'replacement', machine: machine.name, reasons: [reason] } : provision(machine),
       ),
   ];
 }
 
-function provision({ name }: Machine): PlannedStep {
-  return { kind: 'ProvisionMachine', machine: name, reasons: [reason] };
+function provision({ name }: Machine): WantedStep {
+  return { kind: 'ProvisionMachine', purpose: 'replacement', machine: name, reasons: [reason] };
 }

@@ -8,9 +8,9 @@ import {
   isStepRunning,
   readyToBootstrap,
   type LanePlan,
-  type PlannedStep,
   type PlannedSurge,
   runningSteps,
+  type WantedStep,
 } from '../state/plan-parts.ts';
 import { machineOf, type ControlPlaneView } from '../quorum/control-plane-view.ts';
 import type { EtcdMember } from '../quorum/etcd-member.ts';
@@ -35,6 +35,7 @@ import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts
 import { mapObserved } from '../state/observation.ts';
 import { interruptsApi } from '../rollout/template-parts.ts';
 import { versionToRehearse } from '../rollout/rehearsal.ts';
+import { bringUp } from './new-machines.ts';
 
 /**
  * Plans the control plane of a running cluster. At most one membership change runs at a time, and the next starts only when the new etcd
@@ -98,7 +99,9 @@ function planLane(state: ClusterState, operation: Operation, facts: PlanFacts | 
     target: targetReplicas(state, rollout),
     failureDomains: controlPlaneDomains(state.desired),
   });
-  const prepare = free.flatMap(prepareStep);
+  const prepare = free.flatMap(({ action, machine, reasons }) =>
+    action === 'prepare' ? bringUp(state, 'PrepareControlPlane', machine, reasons) : [],
+  );
   if (busy.length > 0) return { start: prepare, waiting };
   const discarded = free.flatMap((step) => discard(state, step));
   const lane = next.action === 'done' ? planControlPlaneUpgrade(state, view, rollout.upgrades ?? []) : takeStep(state, next, facts);
@@ -150,7 +153,7 @@ function mustPrepare(state: ClusterState, machine: Machine): boolean {
 export function bootstrapNext(
   state: ClusterState,
   operation: Operation,
-  { unprepared, begin }: { readonly unprepared: readonly Machine[]; readonly begin: (machine: string) => PlannedStep },
+  { unprepared, begin }: { readonly unprepared: readonly Machine[]; readonly begin: (machine: string) => WantedStep },
 ): LanePlan {
   const candidates = readyToBootstrap(state, 'control-plane');
   const [next, ...rest] = candidates.filter((machine) => !unprepared.includes(machine));
@@ -172,17 +175,12 @@ export function bootstrapNext(
  */
 function joinNewControlPlanes(state: ClusterState, operation: Operation): LanePlan {
   const unprepared = readyToBootstrap(state, 'control-plane').filter((machine) => !isPrepared(state, machine));
-  const prepare = unprepared.map(({ name }): PlannedStep => ({
-    kind: 'PrepareControlPlane',
-    machine: name,
-    reasons: ['preparing a join does not change etcd, so it need not wait'],
-  }));
+  const prepare = unprepared.map(({ name }) =>
+    bringUp(state, 'PrepareControlPlane', name, ['preparing a join does not change etcd, so it need not wait']),
+  );
+  const join = (name: string) => bringUp(state, 'JoinControlPlane', name, ["no other change of etcd's membership is running"]);
   const { start, waiting } = bootstrapNext(state, operation, { unprepared, begin: join });
   return { start: [...prepare, ...start], waiting };
-}
-
-function join(machine: string): PlannedStep {
-  return { kind: 'JoinControlPlane', machine, reasons: ["no other change of etcd's membership is running"] };
 }
 
 const outOfService = allStepKinds.filter((kind) => workOf(kind).outOfService !== undefined);
@@ -211,15 +209,18 @@ function takeStep(state: ClusterState, next: QuorumStep, facts: PlanFacts): Lane
   const expectedMembers = facts.etcd.known ? facts.etcd.value.map(({ id }) => id) : [];
   switch (next.action) {
     case 'join':
-      return { start: [{ kind: 'JoinControlPlane', machine: next.machine, reasons: next.reasons }], waiting: [] };
+      return { start: [bringUp(state, 'JoinControlPlane', next.machine, next.reasons)], waiting: [] };
     case 'removeMachine':
       // Waits for a running join before removing its Machine. The join may still be waiting for the Node after the etcd member votes.
       if (isStepRunning(state, { name: next.machine }, bootstraps)) {
         return { start: [], waiting: [{ subject: next.machine, reasons: ['the Machine will be removed once its join has ended'] }] };
       }
-      return { start: [{ kind: 'RemoveMachine', machine: next.machine, expectedMembers, reasons: next.reasons }], waiting: [] };
+      return { start: [{ ...remove(state, next), expectedMembers }], waiting: [] };
     case 'removeMember':
-      return { start: [{ kind: 'RemoveEtcdMember', member: next.memberId, expectedMembers, reasons: next.reasons }], waiting: [] };
+      return {
+        start: [{ kind: 'RemoveEtcdMember', purpose: 'replacement', member: next.memberId, expectedMembers, reasons: next.reasons }],
+        waiting: [],
+      };
     case 'wait':
       return { start: [], waiting: [controlPlaneWait(state, next)] };
     case 'stop':
@@ -229,22 +230,25 @@ function takeStep(state: ClusterState, next: QuorumStep, facts: PlanFacts): Lane
   }
 }
 
-function prepareStep(step: FreeStep): readonly PlannedStep[] {
-  return step.action === 'prepare' ? [{ kind: 'PrepareControlPlane', machine: step.machine, reasons: step.reasons }] : [];
+function remove(state: ClusterState, { machine, reasons }: { readonly machine: string; readonly reasons: readonly string[] }): WantedStep {
+  const staying = controlPlanesOf(state.machines).filter(isStaying);
+  const isSurplus = staying.length > state.desired.controlPlane.replicas && staying.some(({ name }) => name === machine);
+  const purpose = controlPlaneRollout(state).outdated.has(machine) ? 'rollout' : isSurplus ? 'scale' : 'replacement';
+  return { kind: 'RemoveMachine', purpose, machine, reasons };
 }
 
 /** Plans the removal of a control-plane Machine whose join has not started, once no step runs on it. It needs no quorum check. */
-function discard(state: ClusterState, step: FreeStep): readonly PlannedStep[] {
+function discard(state: ClusterState, step: FreeStep): readonly WantedStep[] {
   if (step.action !== 'discard') return [];
   const isBusy = runningSteps(state).some(({ kind, machine }) => machine === step.machine && workOf(kind).adds === 'ahead');
-  return isBusy ? [] : [{ kind: 'RemoveMachine', machine: step.machine, reasons: step.reasons }];
+  return isBusy ? [] : [remove(state, step)];
 }
 
 /**
  * Plans the in-place upgrade of the next control-plane Machine, if the cluster can tolerate the restart of its etcd member and API server.
  * @param upgrades upgrades that are left, in their order
  */
-function planControlPlaneUpgrade(state: ClusterState, view: ControlPlaneView, upgrades: readonly PlannedStep[]): LanePlan {
+function planControlPlaneUpgrade(state: ClusterState, view: ControlPlaneView, upgrades: readonly WantedStep[]): LanePlan {
   const cure = upgrades.find((step) => mayCure(view, step));
   const next = cure ?? upgrades[0];
   const machine = view.machines.find(({ name }) => name === next?.machine);
@@ -269,7 +273,7 @@ const conditionOfPod = {
 } as const;
 
 /** True if the step gives new settings to a component that is down, and leaves a healthy etcd alone. Waiting for its health would not end. */
-function mayCure({ machines, etcd }: ControlPlaneView, { machine, upgrade }: PlannedStep): boolean {
+function mayCure({ machines, etcd }: ControlPlaneView, { machine, upgrade }: WantedStep): boolean {
   const { changed = [] } = upgrade?.settings ?? {};
   if (changed.includes('etcd') || !etcd.known || !etcd.value.every(({ healthy }) => healthy)) return false;
   const down = machines.find(({ name }) => name === machine)?.conditions.filter(({ status }) => status === 'False') ?? [];

@@ -6,7 +6,6 @@ import { claimsOn, describeClaims } from '../state/machine-data.ts';
 import { hooksOf, nextHook } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isMade, isStaying, isUntouched, type Machine } from '../state/machine.ts';
-import type { PlannedStep } from '../state/plan-parts.ts';
 import { isReused } from '../state/recovery.ts';
 import { isGivenUp } from '../state/remediation.ts';
 import type { RemovalData } from '../state/step.ts';
@@ -16,6 +15,7 @@ import { onlyOperationOf } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
 import { touchesOwner } from '../state/scope.ts';
 import { ownerOf } from '../state/owner.ts';
+import type { WantedStep } from '../state/plan-parts.ts';
 
 /**
  * Whether a step that drains a Machine may start.
@@ -24,7 +24,7 @@ import { ownerOf } from '../state/owner.ts';
  * `wait`: `cause` says why the step waits. `unseen`: the volumes could not be read. `turn`: another Machine goes first.
  */
 export type Disruption = { readonly reasons: readonly string[] } & (
-  | { readonly action: 'go'; readonly step: PlannedStep }
+  | { readonly action: 'go'; readonly step: WantedStep }
   | { readonly action: 'observe' }
   | { readonly action: 'wait'; readonly cause: 'data' | 'hook' | 'check' | 'unseen' | 'turn' }
 );
@@ -40,7 +40,7 @@ export type DisruptionFacts = {
  * Decides whether a Machine may be removed, upgraded in place or patched now. Every such step is decided here before it cordons, whichever
  * operation wants it. The control plane's lane has already checked etcd's quorum.
  */
-export function decideDisruption(state: ClusterState, step: PlannedStep, seen: DisruptionFacts): Disruption {
+export function decideDisruption(state: ClusterState, step: WantedStep, seen: DisruptionFacts): Disruption {
   const { machine, facts } = seen;
   const isRemoval = destroys(step, 'Machine');
   if (isRemoval && isUntouched(machine) && !isReused(state, machine.name)) {
@@ -53,7 +53,7 @@ export function decideDisruption(state: ClusterState, step: PlannedStep, seen: D
   return forHooks(state, machine) ?? forChecks(state, step, seen) ?? go(withData(state, machine, step, data.data));
 }
 
-function go(step: PlannedStep): Disruption {
+function go(step: WantedStep): Disruption {
   return { action: 'go', step, reasons: step.reasons };
 }
 
@@ -82,7 +82,7 @@ function mustMakeWay(state: ClusterState, machine: Machine, { nodes }: PlanFacts
   return isGivenUp(state, machine.name) || isUnusableAfterRestore(state, machine, nodes);
 }
 
-function withData(state: ClusterState, machine: Machine, step: PlannedStep, data: RemovalData): PlannedStep {
+function withData(state: ClusterState, machine: Machine, step: WantedStep, data: RemovalData): WantedStep {
   const isKept = data.kept !== undefined || machine.deletion?.keep === true;
   const endsAfterDrain = !isKept && hooksOf(state, machine, 'pre-terminate').length > 0;
   return {
@@ -118,7 +118,7 @@ function forHooks(state: ClusterState, machine: Machine): Disruption | undefined
  * check cannot see the effect of a drain that has only begun. A Machine that a user or a remediation removes by name may be the reason why
  * a check fails, so it does not wait.
  */
-function forChecks(state: ClusterState, step: PlannedStep, { machine, facts, disrupted }: DisruptionFacts): Disruption | undefined {
+function forChecks(state: ClusterState, step: WantedStep, { machine, facts, disrupted }: DisruptionFacts): Disruption | undefined {
   const { desired, operations } = state;
   if (desired.checks === undefined || !isStaying(machine) || machine.upgrading !== undefined) return undefined;
   const [other] = disrupted;

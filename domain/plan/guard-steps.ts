@@ -5,7 +5,7 @@ import { condition, type Condition } from '../state/conditions.ts';
 import type { Machine } from '../state/machine.ts';
 import { operationOfStep } from '../state/operations-of.ts';
 import { describeOwner, ownerOf, type Owner } from '../state/owner.ts';
-import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
+import { runningSteps, type LanePlan, type WantedStep, type PlannedStep } from '../state/plan-parts.ts';
 import { concerns, heldMachines, type Wait } from '../state/wait.ts';
 import { destroys, draining, stepKinds } from '../steps/step-kinds.ts';
 import { decideData, decideDisruption, failingChecks, type Disruption, type DisruptionFacts, describeData } from './decide-disruption.ts';
@@ -22,9 +22,9 @@ const namedAtMost = 10;
  */
 export function guardSteps(
   state: ClusterState,
-  planned: readonly PlannedStep[],
+  planned: readonly WantedStep[],
   facts: PlanFacts | undefined,
-): { readonly start: readonly PlannedStep[]; readonly lanes: readonly LanePlan[] } {
+): { readonly start: readonly WantedStep[]; readonly lanes: readonly LanePlan[] } {
   if (!planned.some(isGuarded)) return { start: planned, lanes: [] };
   const machines = new Map(state.machines.map((machine) => [machine.name, machine]));
   const running = new Set(
@@ -58,7 +58,7 @@ function isGuarded(step: PlannedStep): boolean {
 }
 
 /** Lets a step of a preview pass. Its reasons say what happens to the data on its Machine. */
-function preview(state: ClusterState, step: PlannedStep, seen: DisruptionFacts & { readonly facts: PlanFacts }): Disruption {
+function preview(state: ClusterState, step: WantedStep, seen: DisruptionFacts & { readonly facts: PlanFacts }): Disruption {
   const reasons = [...step.reasons, ...(destroys(step, 'Machine') ? describeRemoval(state, seen) : describeStaying(state, seen))];
   return { action: 'go', step: { ...step, reasons }, reasons };
 }

@@ -9,7 +9,7 @@ import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { failingReasons } from '../state/conditions.ts';
 import { joinedControlPlanes, isMade, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
-import { controlPlaneWait, readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
+import { controlPlaneWait, readyToBootstrap, type LanePlan, type WantedStep } from '../state/plan-parts.ts';
 import { isRecovering, isReused } from '../state/recovery.ts';
 import { touchesOwner } from '../state/scope.ts';
 import type { StepKind } from '../state/step.ts';
@@ -26,6 +26,7 @@ import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
 import { cancelOf } from '../state/operations-of.ts';
 import { endpointFirst, planEndpoint, waitForEndpoint } from './plan-endpoint.ts';
+import { bringUp } from './new-machines.ts';
 
 /**
  * A part of the cluster lifecycle, such as creating Machines or installing add-ons. `after` is its precondition. `plan` returns the steps
@@ -91,7 +92,7 @@ function keepToWindow(state: ClusterState, { scope }: Operation, lanes: readonly
  * Drops other steps of Machines that are to be removed, because the removal would delete the Machine while such a step
  * runs.
  */
-function withoutLeaving(planned: readonly PlannedStep[]): readonly PlannedStep[] {
+function withoutLeaving(planned: readonly WantedStep[]): readonly WantedStep[] {
   const leaving = new Set(planned.filter(({ kind }) => kind === 'RemoveMachine').map(({ machine }) => machine));
   return planned.filter(({ kind, machine }) => kind === 'RemoveMachine' || machine === undefined || !leaving.has(machine));
 }
@@ -102,7 +103,7 @@ function createInfrastructure({ infrastructureReady, identity }: ClusterState, {
   const reasons = ['network, endpoint and secrets come first'];
   // An operation limited to part of the cluster does not create the network and keys itself, so it waits for them.
   const waiting = scope === undefined ? [] : [{ subject: identity.name, reasons }];
-  return [{ start: [{ kind: 'EnsureInfrastructure', reasons }], waiting }];
+  return [{ start: [{ kind: 'EnsureInfrastructure', purpose: 'creation', reasons }], waiting }];
 }
 
 /** Stops what is left of the control plane before a backup is restored. */
@@ -122,6 +123,7 @@ export function createMachines(state: ClusterState, operation: Operation, facts:
     isInitialized(state) && mustLookFirst(operation)
       ? missing.filter(({ role, phase }) => role === 'control-plane' && phase === 'Pending')
       : [];
+  const provision = ({ name }: Machine) => bringUp(state, 'ProvisionMachine', name, ['Machines are provisioned side by side']);
   const others = missing.filter((machine) => !further.includes(machine)).map(provision);
   if (further.length === 0) return [{ owner, start: others, waiting: [] }];
   if (facts === undefined) return [{ owner, start: others, waiting: [], needsFacts: true }];
@@ -130,10 +132,6 @@ export function createMachines(state: ClusterState, operation: Operation, facts:
   const reasons = failingReasons(checks);
   if (reasons.length === 0) return [{ owner, start: [...others, ...further.map(provision)], waiting: [] }];
   return [{ owner, start: others, waiting: [controlPlaneWait(state, { reasons, checks })] }];
-}
-
-function provision({ name }: Machine): PlannedStep {
-  return { kind: 'ProvisionMachine', machine: name, reasons: ['Machines are provisioned side by side'] };
 }
 
 /** Starts the API server on one Machine: with kubeadm init, or from a backup. */
@@ -152,7 +150,7 @@ function finishNodes(state: ClusterState): readonly LanePlan[] {
     ({ deletion, phase, role }) => deletion === undefined && phase === 'Joined' && (role === 'control-plane' || !isRecovering(state)),
   );
   const reasons = ['its Node has not been Ready yet'];
-  return [startAll(joined.map((machine) => ({ kind: bootstrapKind(state, machine), machine: machine.name, reasons })))];
+  return [startAll(joined.map((machine) => bringUp(state, bootstrapKind(state, machine), machine.name, reasons)))];
 }
 
 /**
@@ -178,7 +176,7 @@ function bootstrapKind(state: ClusterState, machine: Machine): StepKind {
 function installAddons(state: ClusterState): readonly LanePlan[] {
   const { addonsReady, desired, helmReleases, steps } = state;
   if (addonsReady) return [];
-  const step = { kind: 'InstallAddons', brings: addonsHash(desired), reasons: ['the API server answers'] } as const;
+  const step = { kind: 'InstallAddons', purpose: 'settings', brings: addonsHash(desired), reasons: ['the API server answers'] } as const;
   if (desired.resourceSets?.some(({ afterCharts }) => afterCharts) !== true) return [startAll([step])];
   if ((desired.helmReleases ?? []).every((release) => isInstalled(helmReleases, release))) {
     return [startAll([{ ...step, reasons: ['the Helm releases are installed'] }])];
@@ -204,6 +202,6 @@ function changeControlPlanes(state: ClusterState, operation: Operation, facts: P
   return [{ ...lane, owner: ownerOfControlPlane(state.desired) }];
 }
 
-function startAll(start: readonly PlannedStep[]): LanePlan {
+function startAll(start: readonly WantedStep[]): LanePlan {
   return { start, waiting: [] };
 }

@@ -1,5 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import { type LanePlan, type PlannedStep, runningSteps } from '../state/plan-parts.ts';
+import { type LanePlan, runningSteps, type WantedStep, type PlannedStep } from '../state/plan-parts.ts';
 import type { StepKind } from '../state/step.ts';
 import type { Wait } from '../state/wait.ts';
 import { describeAddress } from '../network/reach.ts';
@@ -12,22 +12,22 @@ import { ownerOfControlPlane } from '../state/owner.ts';
 
 /** Steps beside which no other may start, because it would give a Machine the former endpoint, or restart a second API server. */
 const exclusive: readonly StepKind[] = ['OpenEndpoint', 'MoveClients'];
-const isExclusive = ({ kind }: Pick<PlannedStep, 'kind'>): boolean => exclusive.includes(kind);
+const isExclusive = ({ kind }: Pick<WantedStep, 'kind'>): boolean => exclusive.includes(kind);
 
 /** Plans the next step towards the manifest's endpoint. */
-export function planEndpoint(state: ClusterState): readonly PlannedStep[] {
+export function planEndpoint(state: ClusterState): readonly WantedStep[] {
   const { allocation } = state;
   if (allocation?.move === undefined || isRecovering(state) || runningSteps(state).some(isExclusive)) return [];
   const [present, wanted] = [endpointOf(allocation), wantedEndpoint(state)];
   if (wanted !== undefined && !isSameEndpoint(wanted, present)) {
     const reasons = [`${describeAddress(present)} → ${describeAddress(wanted)}`, 'if it is in use or does not answer, no client moves'];
-    return [{ kind: 'OpenEndpoint', reasons }];
+    return [{ kind: 'OpenEndpoint', purpose: 'settings', reasons }];
   }
   if (allocation.move.hasOldClients === true) {
-    return [{ kind: 'MoveClients', reasons: ['these programs restart, and other Pods keep running'] }];
+    return [{ kind: 'MoveClients', purpose: 'settings', reasons: ['these programs restart, and other Pods keep running'] }];
   }
   if (wanted === undefined || pendingReleases(state).coming.length > 0) return [];
-  return [{ kind: 'CloseEndpoints', reasons: ['all clients in the cluster have moved'] }];
+  return [{ kind: 'CloseEndpoints', purpose: 'settings', reasons: ['all clients in the cluster have moved'] }];
 }
 
 /** Returns the control plane's wait while clients use the address of its only Machine, which can then neither leave nor get peers. */
@@ -45,7 +45,7 @@ const firstReason = 'the cluster moves to its new endpoint first';
 /** Lets a step of the endpoint run alone. Only restarts and the removal of workers go on, because these may take or be needed for long. */
 export function endpointFirst(state: ClusterState, lanes: readonly LanePlan[]): readonly LanePlan[] {
   if (state.allocation?.move === undefined) return lanes;
-  const isDue = (step: PlannedStep): boolean => isExclusive(step) && operationOfStep(state, step)?.phase === 'Running';
+  const isDue = (step: WantedStep): boolean => isExclusive(step) && operationOfStep(state, step)?.phase === 'Running';
   if (!runningSteps(state).some(isExclusive) && !lanes.some(({ start }) => start.some(isDue))) return lanes;
   const goesOn = (step: PlannedStep): boolean =>
     step.kind === 'RestartMachine' || (step.kind === 'RemoveMachine' && ownerOfStep(state, step).role === 'worker');

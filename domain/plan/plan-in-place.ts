@@ -1,7 +1,7 @@
 import { noDetector, noEgress, publishedBefore, wantedPublished } from '../rollout/published.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Operation } from '../state/operation.ts';
-import { type LanePlan, type PlannedStep, runningSteps } from '../state/plan-parts.ts';
+import { type LanePlan, runningSteps, type WantedStep } from '../state/plan-parts.ts';
 import { bootstraps } from '../steps/step-kinds.ts';
 
 /**
@@ -12,17 +12,16 @@ export function planInPlace(state: ClusterState, operation: Operation | undefine
   if (state.published === undefined) return { start: [], waiting: [] };
   const { nodes, detector = noDetector, egress = noEgress, secretsKey = '0' } = wantedPublished(state.desired, state.desired.controlPlane);
   const before = publishedBefore(state);
-  const steps: PlannedStep[] = [];
-  if (before.nodes !== nodes) steps.push({ kind: 'UpdateNodes', brings: nodes, reasons: ['labels and taints need no new Machine'] });
-  if ((before.detector ?? noDetector) !== detector) {
-    steps.push({ kind: 'ConfigureDetector', brings: detector, reasons: ['a change of node-problem-detector needs no new Machine'] });
-  }
-  if ((before.egress ?? noEgress) !== egress) {
-    steps.push({ kind: 'ConfigureEgress', brings: egress, reasons: ['a proxy and registries need no new Machine'] });
-  }
-  if ((before.secretsKey ?? '0') !== secretsKey) {
-    steps.push({ kind: 'RotateSecretsKey', brings: secretsKey, reasons: ['a new encryption key needs no new Machine'] });
-  }
+  const steps = (
+    [
+      ['UpdateNodes', before.nodes, nodes, 'labels and taints need no new Machine'],
+      ['ConfigureDetector', before.detector ?? noDetector, detector, 'a change of node-problem-detector needs no new Machine'],
+      ['ConfigureEgress', before.egress ?? noEgress, egress, 'a proxy and registries need no new Machine'],
+      ['RotateSecretsKey', before.secretsKey ?? '0', secretsKey, 'a new encryption key needs no new Machine'],
+    ] as const
+  ).flatMap(([kind, has, brings, reason]): WantedStep[] =>
+    has === brings ? [] : [{ kind, purpose: 'settings', brings, reasons: [reason] }],
+  );
   // Waits for other operations' joins before updating Nodes, because a running join would still apply the old labels and taints.
   const joining = runningSteps(state).filter((step) => bootstraps.includes(step.kind) && step.operation !== operation?.id);
   if (steps.length === 0 || joining.length === 0) return { start: steps, waiting: [] };

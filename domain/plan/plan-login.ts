@@ -22,5 +22,8 @@ export function planLogin(state: ClusterState, operation: Operation): LanePlan {
   if (!isComplete || isRolling || isUploading) {
     return { start: [], waiting: [controlPlaneWait(state, { reasons: ['the login by OIDC is set once the control plane has changed'] })] };
   }
-  return { start: [{ kind: 'ConfigureLogin', brings: loginHash(oidc), reasons: ['a login needs no new Machine'] }], waiting: [] };
+  return {
+    start: [{ kind: 'ConfigureLogin', purpose: 'settings', brings: loginHash(oidc), reasons: ['a login needs no new Machine'] }],
+    waiting: [],
+  };
 }

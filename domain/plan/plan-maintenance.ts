@@ -40,7 +40,7 @@ function waitForSteps(state: ClusterState): StepPlan {
 }
 
 function startOnly(kind: StepKind, reason: string): StepPlan {
-  return { ...noPlan, action: 'start', start: [{ kind, reasons: [reason] }] };
+  return { ...noPlan, action: 'start', start: [{ kind, purpose: 'maintenance', reasons: [reason] }] };
 }
 
 const noPlan = { start: [], waiting: [], reasons: [] };
@@ -59,5 +59,5 @@ export function maintenanceFirst(state: ClusterState, plans: ReadonlyMap<string,
   if (first === undefined) return plans;
   const reason = `${first} goes first`;
   const held = waitingPlan([{ subject: state.identity.name, reasons: [reason], cause: { type: 'operation', id: first } }], reason);
-  return new Map([...plans].map(([id, plan]) => [id, id !== first && plan.action === 'start' ? holdBack(state, plan, held) : plan]));
+  return new Map([...plans].map(([id, plan]) => [id, id !== first && plan.action === 'start' ? holdBack(plan, held) : plan]));
 }

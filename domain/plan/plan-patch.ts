@@ -5,7 +5,7 @@ import { failingReasons } from '../state/conditions.ts';
 import { hasJoined, joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { beforePatch, machinesToPatch } from '../state/patch.ts';
-import { controlPlaneWait, runningSteps, type PlannedStep } from '../state/plan-parts.ts';
+import { controlPlaneWait, runningSteps, type WantedStep } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
 import { windowWaitOf } from '../state/windows.ts';
 import { stepWarnings } from './cluster-plan.ts';
@@ -29,7 +29,7 @@ export function planPatch(state: ClusterState, operation: Operation, facts: Plan
     return waitingPlan([{ subject: state.identity.name, reasons: [reason], cause: { type: 'operation', id: other.id } }], reason);
   }
   const [machine] = machinesToPatch(state, operation);
-  return planNextHost(state, operation, facts, machine && { machine, step: { kind: 'PatchMachine', reasons: [] } });
+  return planNextHost(state, operation, facts, machine && { machine, step: { kind: 'PatchMachine', purpose: 'maintenance', reasons: [] } });
 }
 
 /** Plans the operation's next UpdateImage step, once its other steps are done. Undefined: it has no host left to update. */
@@ -46,14 +46,14 @@ export function planImageUpdate(state: ClusterState, operation: Operation, facts
       : waitingPlan([{ subject, role, reasons: paused, person: true }], 'a rollout is paused');
   }
   const reasons = [`image ${shortCommit(machine.hostImage)} → ${shortCommit(commit)}`];
-  return planNextHost(state, operation, facts, { machine, step: { kind: 'UpdateImage', brings: commit, reasons } });
+  return planNextHost(state, operation, facts, { machine, step: { kind: 'UpdateImage', purpose: 'image', brings: commit, reasons } });
 }
 
 function planNextHost(
   state: ClusterState,
   operation: Operation,
   facts: PlanFacts | undefined,
-  update: { readonly machine: Machine; readonly step: PlannedStep } | undefined,
+  update: { readonly machine: Machine; readonly step: WantedStep } | undefined,
 ): StepPlan {
   const window = windowWaitOf(state, operation);
   if (window !== undefined) return waitingPlan([window], 'the next host waits for a maintenance window');

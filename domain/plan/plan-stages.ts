@@ -7,7 +7,7 @@ import { type HoldName, type StageName, operationKind } from '../state/operation
 import type { Operation } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { describePause, pauseThatHolds } from '../state/pause-cluster.ts';
-import { controlPlaneWait, runningSteps, type PlannedStep } from '../state/plan-parts.ts';
+import { controlPlaneWait, runningSteps, type WantedStep } from '../state/plan-parts.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { planLife } from './lifecycle.ts';
 import type { PlanFacts } from './plan-facts.ts';
@@ -42,7 +42,7 @@ const stages: Readonly<Record<StageName, Stage>> = {
   release: planClusterRelease,
 };
 
-function oneStep(plan: (state: ClusterState, operation: Operation) => PlannedStep | undefined): Stage {
+function oneStep(plan: (state: ClusterState, operation: Operation) => WantedStep | undefined): Stage {
   return (state, operation, _facts, { waiting }) => {
     const step = plan(state, operation);
     return step && toStepPlan(state, operation, { start: [step], waiting });
@@ -90,11 +90,15 @@ export function planDelete(state: ClusterState, operation: Operation): StepPlan 
   if (state.steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Done')) return finished('everything is gone');
   const others = runningSteps(state).filter((step) => step.kind !== 'DeleteCluster');
   if (others.length > 0) return waitingPlan(waitForRunning(state), 'steps that were under way must end first');
-  return toStepPlan(state, operation, { start: [{ kind: 'DeleteCluster', reasons: ['deletion of the cluster was requested'] }] });
+  return toStepPlan(state, operation, {
+    start: [{ kind: 'DeleteCluster', purpose: 'deletion', reasons: ['deletion of the cluster was requested'] }],
+  });
 }
 
 function planClusterRelease(state: ClusterState, operation: Operation): StepPlan {
   if (state.steps.some((step) => step.kind === 'ReleaseCluster' && step.state === 'Done')) return finished('the cluster is released');
   if (runningSteps(state).length > 0) return waitingPlan(waitForRunning(state), 'steps that are under way must end first');
-  return toStepPlan(state, operation, { start: [{ kind: 'ReleaseCluster', reasons: ['the release of the cluster was requested'] }] });
+  return toStepPlan(state, operation, {
+    start: [{ kind: 'ReleaseCluster', purpose: 'deletion', reasons: ['the release of the cluster was requested'] }],
+  });
 }

@@ -33,7 +33,7 @@ export function planSteps(state: ClusterState, facts?: PlanFacts, awaited: reado
   const heeded = { ...state, desired: withoutSurgeIfNoHosts(state) };
   const planOf = (operation: Operation): StepPlan => {
     const plan = planOperation(heeded, operation, facts);
-    return isHeld(operation) ? holdBack(state, plan, held) : plan;
+    return isHeld(operation) ? holdBack(plan, held) : plan;
   };
   const plans = new Map(plannedOperations(state).map((operation) => [operation.id, planOf(operation)]));
   return joinPlans(maintenanceFirst(state, plans), state);

@@ -1,8 +1,7 @@
 import { isBeingUncordoned } from '../progress/cordons.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { startsMachine } from '../state/lost-machines.ts';
 import { operationKind } from '../state/operation-kinds.ts';
-import { runningSteps, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
+import { runningSteps, type LanePlan, type PlannedSurge, type WantedStep } from '../state/plan-parts.ts';
 import type { Step } from '../state/step.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations, operationOfStep, ownerOfStep } from '../state/operations-of.ts';
@@ -26,7 +25,7 @@ export const recheckEveryMs = 5_000;
  */
 export type StepPlan = {
   readonly action: 'start' | 'wait' | 'observe' | 'stuck' | 'finished';
-  readonly start: readonly PlannedStep[];
+  readonly start: readonly WantedStep[];
   /** Surge Machines that rollouts create in addition to the replicas. */
   readonly surge?: readonly PlannedSurge[];
   readonly waiting: readonly Wait[];
@@ -42,8 +41,8 @@ export function toStepPlan(state: ClusterState, operation: Operation, wanted: Pi
   const { waiting, lanes, running, ...own } = ownShare(state, operation, { waiting: [], lanes: [], ...wanted });
   const ids = new Set(running.map((step) => step.id));
   const patched = running.find(({ kind }) => hostUpdates.includes(kind))?.machine;
-  const isFree = (step: PlannedStep): boolean =>
-    startsMachine(state, step) || ((patched === undefined || step.machine !== patched) && !isBeingUncordoned(state, step));
+  const isFree = (step: WantedStep): boolean =>
+    step.purpose === 'power-on' || ((patched === undefined || step.machine !== patched) && !isBeingUncordoned(state, step));
   const start = own.start.filter((step) => !ids.has(plannedId(state.identity.name, step)) && isFree(step));
   const surge = lanes.flatMap((lane) => lane.surge ?? []);
   if (start.length > 0 || surge.length > 0) {
@@ -81,8 +80,8 @@ export function waitingPlan(waiting: readonly Wait[], reason: string): StepPlan 
 }
 
 /** Returns the waiting plan `held` in place of `plan`, but keeps the steps of `plan` that switch on a stopped Machine. */
-export function holdBack(state: ClusterState, plan: StepPlan, held: StepPlan): StepPlan {
-  const start = plan.start.filter((step) => startsMachine(state, step));
+export function holdBack(plan: StepPlan, held: StepPlan): StepPlan {
+  const start = plan.start.filter(({ purpose }) => purpose === 'power-on');
   return start.length === 0 ? held : { ...held, action: 'start', start };
 }
 
@@ -115,7 +114,7 @@ function isRollingOut({ verb, scope }: Operation): boolean {
 }
 
 /** Planned steps and waits of the whole cluster, before they are divided among its operations. */
-type Wanted = { readonly start: readonly PlannedStep[]; readonly waiting: readonly Wait[]; readonly lanes: readonly LanePlan[] };
+type Wanted = { readonly start: readonly WantedStep[]; readonly waiting: readonly Wait[]; readonly lanes: readonly LanePlan[] };
 
 /**
  * Selects the steps and waits that belong to one operation. Where another operation is changing the same control plane or

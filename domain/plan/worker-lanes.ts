@@ -4,7 +4,7 @@ import { isStaying, type Machine, workersOf } from '../state/machine.ts';
 import { allStepKinds, stepKinds, workOf } from '../steps/step-kinds.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { Operation } from '../state/operation.ts';
-import { isStepRunning, readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
+import { isStepRunning, readyToBootstrap, type LanePlan, type Purpose, type WantedStep } from '../state/plan-parts.ts';
 import { planPool, poolHeldUp, poolToComeLater, surgeWhileHeld } from '../rollout/plan-pool.ts';
 import { machinesToRemediate } from '../signals/signals.ts';
 import { strandedWorkers } from '../recovery/plan-recovery.ts';
@@ -15,6 +15,7 @@ import { isReadyLongEnough, viewWorker } from '../scale/view-worker.ts';
 import { toRemoval, type PoolRemoval } from '../rollout/decide-worker-rollout.ts';
 import { cancelWait } from '../rollout/hold-rollout.ts';
 import { limitHandOver } from '../rollout/hand-over.ts';
+import { bringUp } from './new-machines.ts';
 
 /** Plans the steps of each MachineDeployment separately, including removed ones that still have Machines. */
 export function planWorkerLanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
@@ -37,7 +38,7 @@ function planJoins(state: ClusterState): LanePlan {
     return { start: [], waiting: ready.map(({ name }) => ({ subject: name, reasons: ['the control plane is not initialized yet'] })) };
   }
   return {
-    start: ready.map(({ name }) => ({ kind: 'JoinWorker', machine: name, reasons: ['the API server answers; workers join side by side'] })),
+    start: ready.map(({ name }) => bringUp(state, 'JoinWorker', name, ['the API server answers; workers join side by side'])),
     waiting: [],
   };
 }
@@ -45,7 +46,7 @@ function planJoins(state: ClusterState): LanePlan {
 function planRemovals(state: ClusterState, owner: string, operation: Operation, facts: PlanFacts | undefined): LanePlan {
   const machines = workersOf(state.machines, owner);
   const wanted = machines.filter((machine) => !isStaying(machine)).filter((machine) => !isBusyJoining(state, machine));
-  const start = wanted.map((machine): PlannedStep => ({ kind: 'RemoveMachine', machine: machine.name, reasons: [reasonToGo(machine)] }));
+  const start = wanted.map(removeLeaving);
   const staying = machines.filter(isStaying);
   const deployment = state.desired.machineDeployments.find(({ name }) => name === owner);
   const outdated = outdatedWorkers(state, deployment);
@@ -88,7 +89,7 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
     if ((remove.length > 0 || pool.start.length > 0) && held.length > 0) {
       return { ...pool, start, waiting: [...pool.waiting, { subject: owner, role: 'worker', reasons: held, cause: { type: 'turn' } }] };
     }
-    const removals = removeInTurn(state, { pool: owner, removals: remove }, facts.nodes);
+    const removals = removeInTurn('rollout', state, { pool: owner, removals: remove }, facts.nodes);
     return { ...pool, start: [...start, ...pool.start, ...removals.start], waiting: [...pool.waiting, ...removals.waiting] };
   }
   // A Node that became Ready less than minReadySeconds ago counts as not Ready, so that it is removed before established Nodes.
@@ -106,18 +107,18 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
     })),
     { count: excess, deletePolicy: deployment?.deletePolicy ?? 'Random' },
   );
-  const removals = removeInTurn(state, { pool: owner, removals: selected.map(toRemoval) }, facts.nodes);
+  const removals = removeInTurn('scale', state, { pool: owner, removals: selected.map(toRemoval) }, facts.nodes);
   return { start: [...start, ...removals.start], waiting: [...waiting, ...removals.waiting] };
 }
 
 /** Plans the removals that wait neither for the workers of another pool nor for the end of their own join. */
-function removeInTurn(...wanted: Parameters<typeof limitHandOver>): LanePlan {
+function removeInTurn(purpose: Purpose, ...wanted: Parameters<typeof limitHandOver>): LanePlan {
   const [state] = wanted;
   const { remove, waiting } = limitHandOver(...wanted);
   const isBusy = ({ machine: name }: PoolRemoval): boolean => isBusyJoining(state, { name });
   const reasons = ['the Machine will be removed once its join has ended'];
   return {
-    start: remove.filter((victim) => !isBusy(victim)).map((victim): PlannedStep => ({ kind: 'RemoveMachine', ...victim })),
+    start: remove.filter((victim) => !isBusy(victim)).map((victim): WantedStep => ({ kind: 'RemoveMachine', purpose, ...victim })),
     waiting: [...waiting, ...remove.filter(isBusy).map(({ machine }) => ({ subject: machine, reasons }))],
   };
 }
@@ -134,9 +135,8 @@ export function isBusyJoining(state: ClusterState, machine: Pick<Machine, 'name'
   return isStepRunning(state, machine, joining);
 }
 
-export function reasonToGo({ deletion }: Machine): string {
-  if (deletion === undefined) return 'its removal had begun';
-  return deletion.reason === undefined
-    ? `${deletion.actor} requested its removal`
-    : `${deletion.actor} requested its removal: ${deletion.reason}`;
+export function removeLeaving({ name: machine, deletion }: Machine): WantedStep {
+  if (deletion === undefined) return { kind: 'RemoveMachine', purpose: 'scale', machine, reasons: ['its removal had begun'] };
+  const reason = `${deletion.actor} requested its removal${deletion.reason === undefined ? '' : `: ${deletion.reason}`}`;
+  return { kind: 'RemoveMachine', purpose: 'replacement', machine, reasons: [reason] };
 }

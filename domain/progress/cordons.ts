@@ -1,6 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type Machine, hasJoined, isStaying } from '../state/machine.ts';
-import { type PlannedStep, runningSteps } from '../state/plan-parts.ts';
+import { type PlannedStep, runningSteps, type WantedStep } from '../state/plan-parts.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { isBeingPatched } from '../steps/step-kinds.ts';
 
@@ -19,7 +19,7 @@ export function leftCordoned(state: ClusterState): readonly Machine[] {
  * Plans one UncordonNode step for each removal that was taken back, and each Node that a patch left cordoned. The activity checks the
  * Node first, so the step may run again in the next operation.
  */
-export function planUncordons(state: ClusterState): readonly PlannedStep[] {
+export function planUncordons(state: ClusterState): readonly WantedStep[] {
   // Plans no uncordons during a recovery, because no API server answers.
   if (isRecovering(state)) return [];
   const isDone = ({ name, phaseSince }: Machine): boolean =>
@@ -29,6 +29,7 @@ export function planUncordons(state: ClusterState): readonly PlannedStep[] {
   const takenBack = state.machines.filter((machine) => machine.takenBack === true && hasJoined(machine) && !isDone(machine));
   return [...new Set([...takenBack, ...leftCordoned(state)])].map((machine) => ({
     kind: 'UncordonNode',
+    purpose: 'replacement',
     machine: machine.name,
     reasons: [takenBack.includes(machine) ? 'its removal was cancelled' : 'an earlier step left its Node cordoned'],
   }));

@@ -1,5 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasRunningControlPlane } from '../state/lost-machines.ts';
+import { hasRunningControlPlane, isOff } from '../state/lost-machines.ts';
 import { isStaying, controlPlanesOf, mayHaveJoined } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import type { LanePlan } from '../state/plan-parts.ts';
@@ -18,7 +18,12 @@ export function planRestarts(state: ClusterState, operation: Operation): LanePla
   );
   const restarts = [...underWay.filter(({ phase }) => phase === 'Restarting'), ...neededToLeave(state)];
   return {
-    start: restarts.map(({ machine, message }) => ({ kind: 'RestartMachine', machine, reasons: [message] })),
+    start: restarts.map(({ machine, message }) => ({
+      kind: 'RestartMachine',
+      purpose: isOff(state, machine) ? 'power-on' : 'restart',
+      machine,
+      reasons: [message],
+    })),
     waiting: underWay.flatMap((remediation) =>
       remediation.phase === 'Waiting' && remediation.operation === operation.id
         ? [{ subject: remediation.machine, reasons: remediation.waitsFor ?? ['Slipway is checking whether the restart has helped'] }]

@@ -4,17 +4,22 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfOwner, operationServedBy } from '../state/operations-of.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
-import type { PlannedStep } from '../state/plan-parts.ts';
 import type { Step } from '../state/step.ts';
+import type { WantedStep } from '../state/plan-parts.ts';
 
 /** How long an operation waits for the workloads of ClusterResourceSets before it ends with a warning. */
 export const setsTimeoutMs = 2 * 60_000;
 
 /** Plans the AwaitResourceSets step. Call it when the operation has nothing else to do, because Pods need the cluster's Machines. */
-export function planAwaitSets(state: ClusterState, { id }: Operation): PlannedStep | undefined {
+export function planAwaitSets(state: ClusterState, { id }: Operation): WantedStep | undefined {
   const isOwn = operationOfOwner(state, ownerOfControlPlane(state.desired))?.id === id;
   if (state.awaitsSets !== true || !state.addonsReady || !isOwn) return undefined;
-  return { kind: 'AwaitResourceSets', brings: addonsHash(state.desired), reasons: ['ClusterResourceSets have delivered workloads'] };
+  return {
+    kind: 'AwaitResourceSets',
+    purpose: 'settings',
+    brings: addonsHash(state.desired),
+    reasons: ['ClusterResourceSets have delivered workloads'],
+  };
 }
 
 /** Updates `awaitsSets` after a step has succeeded. `hasWorkloads` is from the result of an InstallAddons step. */

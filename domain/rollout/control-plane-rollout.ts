@@ -2,7 +2,7 @@ import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { controlPlanesOf, hasJoined, isStaying, joinedControlPlanes, type Machine, mayHaveJoined, isUntouched } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
-import { isStepRunning, runningSteps, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
+import { isStepRunning, runningSteps, type PlannedSurge, type WantedStep } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
 import { windowWait, closedWindow } from '../state/windows.ts';
 import { holdReasons, gateWait, needsApproval } from './hold-rollout.ts';
@@ -22,7 +22,7 @@ export type ControlPlaneRollout = {
   /** Machines that may be replaced now, with the reasons. Empty while the rollout is held. */
   readonly outdated: Outdated;
   /** Upgrades in place that may start now, in their order. `outdated` does not contain their Machines. */
-  readonly upgrades?: readonly PlannedStep[];
+  readonly upgrades?: readonly WantedStep[];
   readonly heldUp?: Wait;
   /** True if the rollout needs etcd's current versions or the number of free hosts before it can begin. */
   readonly needsFacts?: true;
@@ -90,7 +90,7 @@ export function canNoLongerJoin(state: ClusterState, machine: Machine): boolean 
  * Plans a backup before the first control-plane Machine is replaced or upgraded, once for each operation. A person may
  * skip it. An upgrade that has stopped halfway is finished without another backup.
  */
-export function planBackup(state: ClusterState, operation: Operation, rollout: ControlPlaneRollout): PlannedStep | undefined {
+export function planBackup(state: ClusterState, operation: Operation, rollout: ControlPlaneRollout): WantedStep | undefined {
   const { outdated, upgrades } = rollout;
   const isHalfway = controlPlanesOf(state.machines).some(({ upgrading }) => upgrading !== undefined);
   // A remediation or a scale can bring the first Machine of the next minor version, although the rollout replaces none.
@@ -101,10 +101,14 @@ export function planBackup(state: ClusterState, operation: Operation, rollout: C
   const risk = isReplacing ? 'the removal of the last old member' : inPlace;
   const isTaken = state.steps.some((step) => step.kind === 'TakeBackup' && step.operation === operation.id && step.state === 'Done');
   if (isTaken) return undefined;
-  return { kind: 'TakeBackup', reasons: [`${risk} can be undone only with a backup`, ...describeRehearsal(state)] };
+  return {
+    kind: 'TakeBackup',
+    purpose: isBegunByOthers && outdated.size === 0 ? 'settings' : 'rollout',
+    reasons: [`${risk} can be undone only with a backup`, ...describeRehearsal(state)],
+  };
 }
 
-function changesVersion(upgrades: readonly PlannedStep[] = []): boolean {
+function changesVersion(upgrades: readonly WantedStep[] = []): boolean {
   return upgrades.some(({ kind }) => kind === 'UpgradeMachine');
 }
 
@@ -112,7 +116,7 @@ function changesVersion(upgrades: readonly PlannedStep[] = []): boolean {
  * Plans the upload of kubeadm's configuration before the first Machine of the new template joins, because kubeadm reads
  * it from the cluster there. A held rollout uploads nothing, unless a replacement creates such a Machine.
  */
-export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: ControlPlaneRollout): PlannedStep | undefined {
+export function planUploadConfig(state: ClusterState, { outdated, heldUp, upgrades }: ControlPlaneRollout): WantedStep | undefined {
   if (state.published === undefined && outdatedControlPlanes(state).size === 0) return undefined;
   const { config } = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
   // A running upload may be writing an outdated kubeadm configuration. Planning another upload keeps Machines from joining until the
@@ -125,19 +129,25 @@ export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: Cont
   const reader = changesVersion(upgrades)
     ? 'kubeadm upgrade reads the version from this configuration'
     : 'Machines with the new template read this configuration when they join';
-  return { kind: 'UploadConfig', brings: config, reasons: [...(olderEtcd === true ? reasons : []), reader] };
+  const purpose = outdated.size > 0 || upgrades !== undefined ? 'rollout' : 'settings';
+  return { kind: 'UploadConfig', purpose, brings: config, reasons: [...(olderEtcd === true ? reasons : []), reader] };
 }
 
 /**
  * Plans the upgrade of CoreDNS, kube-proxy and flannel. It follows the removal of the last old control plane, as in kubeadm's
  * own upgrade.
  */
-export function planUpgradeAddons(state: ClusterState): PlannedStep | undefined {
+export function planUpgradeAddons(state: ClusterState): WantedStep | undefined {
   if (!areAddonsBehind(state)) return undefined;
   const wanted = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
   const isWhole = controlPlanesOf(state.machines).every((machine) => hasJoined(machine) && isStaying(machine));
   if (publishedBefore(state).config !== wanted.config || !isWhole) return undefined;
-  return { kind: 'UpgradeAddons', brings: wanted.addons, reasons: ['every control-plane Machine runs the new version'] };
+  return {
+    kind: 'UpgradeAddons',
+    purpose: 'settings',
+    brings: wanted.addons,
+    reasons: ['every control-plane Machine runs the new version'],
+  };
 }
 
 /** True if all control-plane Machines are up to date, but kube-proxy and CoreDNS have not been upgraded yet. */

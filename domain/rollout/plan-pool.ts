@@ -6,7 +6,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { type Machine, isStaying, workersOf } from '../state/machine.ts';
 import type { ObservedNode, ObservedData } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
-import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
+import { runningSteps, type LanePlan, type WantedStep } from '../state/plan-parts.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isAvailable, viewWorker } from '../scale/view-worker.ts';
 import type { Wait } from '../state/wait.ts';
@@ -108,7 +108,7 @@ function finishBegun(wanted: PoolRollout, machines: readonly PoolMachine[], { re
   };
 }
 
-type InPlace = { readonly machines: readonly PoolMachine[]; readonly upgrades: readonly PlannedStep[]; readonly decision: PoolRollout };
+type InPlace = { readonly machines: readonly PoolMachine[]; readonly upgrades: readonly WantedStep[]; readonly decision: PoolRollout };
 
 /**
  * Plans in-place upgrades of the workers that a rolling update without surge would remove now, so that maxUnavailable still applies.

@@ -9,7 +9,6 @@ import { hasGeneratedName, type Machine, type MachineUpgrade, describeUpgrade } 
 import type { Observed, ObservedData } from '../state/observation.ts';
 import { lastChange } from '../state/operations-of.ts';
 import { machinesOf, describeOwner, findDesired, findOwner, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
-import type { PlannedStep } from '../state/plan-parts.ts';
 import { bump } from '../state/update-state.ts';
 import { decideVersionChange } from '../version/decide-version-change.ts';
 import { knownFor } from '../version/known-versions.ts';
@@ -19,6 +18,7 @@ import { templateHash } from './machine-template.ts';
 import { behindTemplate } from './rollout-turn.ts';
 import { rolloutId, wantedTemplates } from './wanted-templates.ts';
 import { isPath, needsNewMachine, partsOf, restartedFor, templateParts } from './template-parts.ts';
+import type { WantedStep } from '../state/plan-parts.ts';
 
 /** Decides whether an outdated Machine is replaced, or gets its version and settings in place (ADR 23, ADR 48). */
 
@@ -42,11 +42,11 @@ export function decideUpgradeWay(state: ClusterState, machine: Machine): Upgrade
 }
 
 /** Plans the next change in place of an outdated Machine. Undefined: the Machine is replaced. */
-export function planUpgrade(state: ClusterState, machine: Machine): PlannedStep | undefined {
+export function planUpgrade(state: ClusterState, machine: Machine): WantedStep | undefined {
   const way = whyInPlace(state, machine) === undefined ? undefined : decideUpgradeWay(state, machine);
   if (way?.action !== 'upgrade') return undefined;
   const kind = way.to.settings === undefined ? 'UpgradeMachine' : 'ConfigureMachine';
-  return { kind, machine: machine.name, upgrade: way.to, reasons: way.reasons };
+  return { kind, purpose: 'rollout', machine: machine.name, upgrade: way.to, reasons: way.reasons };
 }
 
 /** Returns why this Machine has to be upgraded in place instead of replaced. Undefined: nothing requires that. */

@@ -1,7 +1,6 @@
 import type { ClusterState } from './cluster-state.ts';
 import type { ControlPlaneHealth, LostMachine } from './control-plane-health.ts';
 import { controlPlanesOf, hasJoined } from './machine.ts';
-import type { PlannedStep } from './plan-parts.ts';
 
 /**
  * Returns the lost Machines that still belong to the cluster. Machines that are being removed, or are removed already,
@@ -12,9 +11,8 @@ export function lostMachines({ health, machines }: ClusterState): ControlPlaneHe
   return (health?.lost ?? []).filter(({ name }) => counting.has(name));
 }
 
-/** True if the step switches on a stopped Machine. The planner starts it beside other steps, because they may need that Machine. */
-export function startsMachine({ health }: ClusterState, { kind, machine }: PlannedStep): boolean {
-  return kind === 'RestartMachine' && health?.lost.some(({ name, state }) => name === machine && state === 'stopped') === true;
+export function isOff({ health }: ClusterState, machine: string): boolean {
+  return health?.lost.some(({ name, state }) => name === machine && state === 'stopped') === true;
 }
 
 export function describeLost({ machines }: Pick<ClusterState, 'machines'>, { name, state }: LostMachine): string {

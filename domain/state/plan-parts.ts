@@ -6,7 +6,26 @@ import { isOfBefore } from './recovery.ts';
 import type { Step, StepKind, RemovalData } from './step.ts';
 import type { Wait } from './wait.ts';
 
-/** A step that can start now, with the reasons for it. */
+/** Why a step is wanted. The table in `domain/holds/holds.ts` says what holds each purpose back. */
+export type Purpose =
+  // A person's change: a new or recovered cluster, other templates, other settings of the cluster, images of hosts, replicas, or its end.
+  | 'creation'
+  | 'rollout'
+  | 'settings'
+  | 'image'
+  | 'scale'
+  | 'deletion'
+  // A remediation: a Machine that is off is switched on, a sick one is restarted, or one that must go is replaced.
+  | 'power-on'
+  | 'restart'
+  | 'replacement'
+  // A patch of hosts, a renewal of certificates or a defragmentation.
+  | 'maintenance';
+
+/** A step that the planner wants, with the reasons for it. */
+export type WantedStep = PlannedStep & { readonly purpose: Purpose };
+
+/** What a step works on, and what it does there. */
 export type PlannedStep = {
   readonly kind: StepKind;
   readonly machine?: string;
@@ -58,7 +77,7 @@ export function controlPlaneWait({ desired }: ClusterState, { reasons, checks = 
 export type LanePlan = {
   /** The control plane or MachineDeployment that these steps change. Undefined if they are not specific to one. */
   readonly owner?: Owner;
-  readonly start: readonly PlannedStep[];
+  readonly start: readonly WantedStep[];
   readonly waiting: readonly Wait[];
   readonly surge?: PlannedSurge;
   /** True if the planner needs facts from the running cluster to decide these steps. */

@@ -1,20 +1,20 @@
 import type { HostImage } from '../../api/desired-cluster.ts';
-import { planUpgrade } from '../rollout/upgrade-way.ts';
-import { probesToCure } from '../signals/signals.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { startsMachine } from '../state/lost-machines.ts';
-import { isStaying } from '../state/machine.ts';
 import { isMaintenanceStep } from '../state/maintenance.ts';
 import { findOwner } from '../state/owner.ts';
-import { machinesToPatch, openPatch } from '../state/patch.ts';
 import { drainPhases } from '../state/phase.ts';
 import { runningSteps } from '../state/plan-parts.ts';
-import { recordRestart, recordRestartOfLeaving } from '../state/record-remediation.ts';
 import type { Step } from '../state/step.ts';
 import { defineStep } from './define-step.ts';
 import { drainInput, isLeaving, machineOfStep, machineInput } from './machine-inputs.ts';
-import { passHost, recordImage, recordImageStart, recordPatchEnd, recordPatchStart } from './record-patch.ts';
-import { recordUpgradeStarted, recordUpgradeStopped, recordUpgraded, recordConfigured, recordSettingsStopped } from './record-upgrade.ts';
+import { recordImage, recordImageStart, recordPatchEnd, passHost, recordPatchStart } from './record-patch.ts';
+import { recordUpgradeStarted, recordConfigured, recordSettingsStopped, recordUpgradeStopped, recordUpgraded } from './record-upgrade.ts';
+import { isOff } from '../state/lost-machines.ts';
+import { isStaying } from '../state/machine.ts';
+import { machinesToPatch, openPatch } from '../state/patch.ts';
+import { planUpgrade } from '../rollout/upgrade-way.ts';
+import { probesToCure } from '../signals/signals.ts';
+import { recordRestart, recordRestartOfLeaving } from '../state/record-remediation.ts';
 
 /** Steps that work on a Machine which stays. */
 
@@ -34,7 +34,7 @@ export const restartMachineStep = defineStep({
   input: (state, planned) => {
     const { machine } = planned;
     if (machine === undefined) return undefined;
-    return { machine, probes: probesToCure(state, machine), onlyStarts: startsMachine(state, planned) && isWorkedOn(state, machine) };
+    return { machine, probes: probesToCure(state, machine), onlyStarts: isOff(state, machine) && isWorkedOn(state, machine) };
   },
   record: {
     started: recordRestartOfLeaving,

@@ -51,7 +51,7 @@ async function followOne(inbox: ClusterInbox, { operation, plan, facts }: Own): 
     const waiting = [{ subject: state.identity.name, reasons, recheck: true } as const];
     const held: StepPlan = { action: 'wait', start: [], waiting, reasons, recheckMs: lookAgainMs };
     // Still switches on stopped Machines, because `checkAtStart` cannot read Nodes and etcd until the control plane runs.
-    return state.paused === undefined ? holdBack(state, plan, held) : held;
+    return state.paused === undefined ? holdBack(plan, held) : held;
   }
   if (checked.action === 'stop') return stop(inbox, [operation], checked.reasons);
   const followed = followPlan(inbox.current(), operation, plan.start);

@@ -1,6 +1,6 @@
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { isOpen } from '../../state/operation.ts';
-import type { PlannedStep } from '../../state/plan-parts.ts';
+import type { WantedStep } from '../../state/plan-parts.ts';
 
 /** The line in the plan of every recovery. Only the restored API server can say whether the snapshot has such webhooks. */
 export const webhooksNote =
@@ -12,8 +12,8 @@ export function recordWebhooksAside(state: ClusterState, areAside: boolean): Clu
 }
 
 /** Plans the PutWebhooksBack step. Call it when all Machines have joined, because the webhooks' Pods need them. */
-export function planPutWebhooksBack({ webhooksAside }: ClusterState): PlannedStep | undefined {
-  return webhooksAside && { kind: 'PutWebhooksBack', reasons: ['the recovery has set admission webhooks aside'] };
+export function planPutWebhooksBack({ webhooksAside }: ClusterState): WantedStep | undefined {
+  return webhooksAside && { kind: 'PutWebhooksBack', purpose: 'creation', reasons: ['the recovery has set admission webhooks aside'] };
 }
 
 /**
