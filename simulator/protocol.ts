@@ -5,7 +5,7 @@ import type { DrainPod } from '../domain/drain/drain-pod.ts';
 import type { WatchedNode } from '../domain/health/judge-nodes.ts';
 import type { SystemUpdates } from '../domain/hosts/system-updates.ts';
 import type { AddonRollout } from '../domain/addons/addon-rollout.ts';
-import type { ObservedComponent } from '../domain/plan/plan-facts.ts';
+import type { ObservedComponent } from '../domain/holds/facts.ts';
 import type { EtcdMember } from '../domain/quorum/etcd-member.ts';
 import type { ObservedNode } from '../domain/state/observation.ts';
 

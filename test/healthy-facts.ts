@@ -1,5 +1,5 @@
 import type { Machine } from '../domain/state/machine.ts';
-import type { PlanFacts } from '../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../domain/holds/facts.ts';
 import { componentConditions } from '../domain/quorum/control-plane-view.ts';
 import { etcdOf } from '../domain/version/etcd-upgrade.ts';
 

@@ -15,7 +15,7 @@ import {
   type UpgradeRequest,
 } from '../../domain/kubeadm/upgrade-scripts.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
-import type { ObservedComponent } from '../../domain/plan/plan-facts.ts';
+import type { ObservedComponent } from '../../domain/holds/facts.ts';
 import type { ObservedNode } from '../../domain/state/observation.ts';
 import { flannelPlace } from '../addons/flannel.ts';
 import type { MachineTask } from '../providers/infrastructure-activities.ts';

@@ -2,7 +2,7 @@ import { runInNewContext } from 'node:vm';
 import { compileExpression } from '../../api/cel-expression.ts';
 import type { ClusterCheck, ObjectQuery } from '../../api/cluster-check.ts';
 import { valueIn } from '../../api/read/manifest-document.ts';
-import type { CheckResult } from '../../domain/plan/plan-facts.ts';
+import type { CheckResult } from '../../domain/holds/facts.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 import { withinTime } from '../runtime/within-time.ts';
 import { statusOf } from './errors.ts';

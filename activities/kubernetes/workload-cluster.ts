@@ -8,7 +8,7 @@ import {
   type CoreV1Api,
 } from '@kubernetes/client-node';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ObservedComponent } from '../../domain/plan/plan-facts.ts';
+import type { ObservedComponent } from '../../domain/holds/facts.ts';
 import { conditionPatch } from '../../domain/recovery/webhooks/condition.ts';
 import { type ObservedNode, awaitedController } from '../../domain/state/observation.ts';
 import { flannelPlace } from '../addons/flannel.ts';

@@ -9,7 +9,7 @@ import type { WantedNode } from '../../domain/node/node-update.ts';
 import type { ServingMachine } from '../../domain/node/serving-request.ts';
 import type { WebhookReference } from '../../domain/recovery/webhooks/condition.ts';
 import type { ObservedNode } from '../../domain/state/observation.ts';
-import type { ObservedComponent } from '../../domain/plan/plan-facts.ts';
+import type { ObservedComponent } from '../../domain/holds/facts.ts';
 import type { RecoveryKeys } from '../../domain/state/recovery.ts';
 
 export type ApiAccess = {

@@ -9,7 +9,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Drift } from '../../domain/plan/find-drift.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { findNodeDrift } from '../../domain/node/node-drift.ts';
-import type { PlanFacts } from '../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../domain/holds/facts.ts';
 import type { HostRequests } from '../../domain/hosts/choose-hosts.ts';
 import type { FreeHosts } from '../../domain/rollout/upgrade-way.ts';
 import { revealSecret } from '../requests/reveal-secret.ts';

@@ -5,7 +5,7 @@ import type { Step } from '../../domain/state/step.ts';
 import { causeOf } from '../../domain/state/wait.ts';
 import { nextForHeld } from '../../domain/status/held-machines.ts';
 import { nextForLost, type NextCommand } from '../../domain/status/lost-next.ts';
-import type { ExplainedWait } from '../../domain/status/waiting.ts';
+import type { ExplainedWait } from '../../domain/holds/explained-wait.ts';
 import { findWaits } from '../../domain/status/waits.ts';
 import { nextForRemoval } from '../../domain/status/ways-out.ts';
 import { draining, stepKinds } from '../../domain/steps/step-kinds.ts';

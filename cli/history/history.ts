@@ -1,6 +1,6 @@
 import type { ClusterIncarnation } from '../../domain/journal/journal-page.ts';
 import type { PhaseRecord } from '../../domain/state/step.ts';
-import type { ExplainedWait } from '../../domain/status/waiting.ts';
+import type { ExplainedWait } from '../../domain/holds/explained-wait.ts';
 
 /**
  * Outcome of a command or step in `slipway history`.

@@ -1,4 +1,4 @@
-import type { OwnerRollout } from '../../domain/rollout/rollout-status.ts';
+import type { OwnerRollout } from '../../domain/status/rollout-status.ts';
 import type { Colors } from '../terminal.ts';
 import type { ShownRollout } from '../views/rollout-view.ts';
 import { printableLine } from './printable.ts';

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
-import { explainWait, type ExplainedWait } from '../../domain/status/waiting.ts';
+import { explainWait, type ExplainedWait } from '../../domain/holds/explained-wait.ts';
 import type { Colors } from '../terminal.ts';
 import { formatAge } from './age.ts';
 import { renderNext } from './next.ts';

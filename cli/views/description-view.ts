@@ -5,7 +5,7 @@ import type { ToldNotice } from '../../domain/state/notice.ts';
 import type { ClusterConditions, OwnerConditions } from '../../domain/status/cluster-conditions.ts';
 import { isoTimeOrNull, viewCluster, viewMachine } from '../../domain/status/cluster-view.ts';
 import type { MachineConditions } from '../../domain/status/machine-conditions.ts';
-import type { ExplainedWait } from '../../domain/status/waiting.ts';
+import type { ExplainedWait } from '../../domain/holds/explained-wait.ts';
 import type { WindowStatus } from '../../domain/status/window-status.ts';
 
 /** Returns the value for `describe cluster -o json`: the cluster as `get` prints it, with the conditions of every object. */

@@ -1,4 +1,4 @@
-import { rolloutStatus, type OwnerRollout } from '../../domain/rollout/rollout-status.ts';
+import { rolloutStatus, type OwnerRollout } from '../../domain/status/rollout-status.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Observed, ObservedNode } from '../../domain/state/observation.ts';
 import { kindOf, type Owner } from '../../domain/state/owner.ts';

@@ -1,10 +1,9 @@
 import { defined } from '../../api/defined.ts';
 import { describeClaims } from '../state/machine-data.ts';
-import { recordRolloutControl } from '../rollout/hold-rollout.ts';
+import { recordRolloutControl, type Accepted, type Caller } from './command.ts';
 import { currentOperation } from '../state/cluster-state.ts';
 import { isOpen } from '../state/operation.ts';
 import { withOperation } from '../state/update-state.ts';
-import type { Accepted, Caller } from './command.ts';
 
 /** Records a user's agreement to lose data on the operation that the command has started or attached to, and in the journal. */
 export function allowDataLoss(accepted: Accepted, { mayLose = [], actor, reason }: Caller, now: number): Accepted {

@@ -11,11 +11,10 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { checkLabelKey } from '../../api/validation/labels.ts';
-import { recordRolloutControl } from '../rollout/hold-rollout.ts';
+import { recordRolloutControl, accept, refuse, type Caller, type Decision } from './command.ts';
 import { withAnnotations, annotationsOf, templateAnnotations } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
-import { accept, refuse, type Caller, type Decision } from './command.ts';
 import { changeMachine } from '../state/update-state.ts';
 
 export type AnnotationChange = {

@@ -1,9 +1,9 @@
 import { APPROVE_BEFORE_ANNOTATION, approvalGates, type ApprovalGate } from '../../api/approval-gates.ts';
-import { waitingAt, recordRolloutControl } from '../rollout/hold-rollout.ts';
+import { waitingAt } from '../holds/by-person.ts';
+import { recordRolloutControl, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { currentChange } from './change-cluster.ts';
-import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { goOn } from './go-on.ts';
 
 export type ApproveRequest = Caller & { readonly gate: ApprovalGate; readonly reason: string };

@@ -14,7 +14,7 @@ import { pendingRecovery } from '../state/recovery.ts';
 import { includesScope, touchesOwner, type Scope, includesOwner } from '../state/scope.ts';
 import { bump } from '../state/update-state.ts';
 import { refuse, type Refusal } from './command.ts';
-import { findHandOvers } from '../rollout/hand-over.ts';
+import { findHandOvers } from '../plan/hand-over.ts';
 import { rememberParts } from '../rollout/template-parts.ts';
 import { beginMove } from '../rollout/endpoint-move.ts';
 

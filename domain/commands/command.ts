@@ -1,6 +1,8 @@
 import { defined } from '../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { type Owner, describeOwner, ownersIn } from '../state/owner.ts';
+import type { RolloutControl, RolloutRequest } from '../state/rollout-control.ts';
+import { bump } from '../state/update-state.ts';
 
 /** Fields of every command: who sends it, why, and which revision of the cluster the user saw. */
 export type Caller = {
@@ -123,4 +125,19 @@ export function operationFor({ actor, reason }: Caller, changes: readonly string
 /** Returns the error message for an unknown owner. It lists the owners that exist. */
 export function noSuchOwner({ identity, desired }: Pick<ClusterState, 'identity' | 'desired'>, owner: Owner): string {
   return `cluster ${identity.name} has no ${describeOwner(owner)}; it has ${ownersIn(desired).map(describeOwner).join(', ')}`;
+}
+
+/**
+ * Records a user's pause, resume, approval or annotation for the journal, and updates the paused rollouts and the approvals. Starts no
+ * operation.
+ */
+export function recordRolloutControl(
+  state: ClusterState,
+  word: { readonly change?: Pick<RolloutControl, 'paused' | 'approvals'>; readonly saying: Omit<RolloutRequest, 'id' | 'operation'> },
+): ClusterState {
+  const { said = { count: 0, unsaved: [] } } = state.rollouts ?? {};
+  const operation = currentOperation(state)?.id ?? '';
+  const count = said.count + 1;
+  const saying: RolloutRequest = { ...word.saying, operation, id: `${operation}/word-${count}` };
+  return bump({ ...state, rollouts: { ...state.rollouts, ...word.change, said: { count, unsaved: [...said.unsaved, saying] } } });
 }

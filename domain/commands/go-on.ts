@@ -6,7 +6,7 @@ import { operationOfOwner, unfinishedOperations } from '../state/operations-of.t
 import { ownerOfControlPlane, ownersIn, type Owner } from '../state/owner.ts';
 import { concerns } from '../state/wait.ts';
 import { agreedBefore, mayBeSideBySide, type ChangeRequest } from './change-cluster.ts';
-import { replacedPools } from '../rollout/hand-over.ts';
+import { replacedPools } from '../plan/hand-over.ts';
 
 /**
  * Continues rollouts after a pause ends or a gate is approved. If a rollout's operation has already ended, starts a new operation with the

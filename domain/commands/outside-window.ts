@@ -4,6 +4,7 @@ import { isOpen } from '../state/operation.ts';
 import { withOperation } from '../state/update-state.ts';
 import { isWaitingForWindow } from '../state/windows.ts';
 import { accept, refuse, type Accepted, type Caller, type Decision } from './command.ts';
+import { overrideCommand } from '../holds/window.ts';
 
 /** Frees the operation that a command has started or attached to from the maintenance windows, if the user has asked for that. */
 export function allowOutsideWindow(accepted: Accepted, { outsideWindow: reason, actor }: Caller, now: number): Decision {
@@ -42,8 +43,4 @@ export function resumeOutsideWindow(state: ClusterState, { operationId }: Outsid
     return refuse('Conflict', `several operations keep to the windows (${ids}): say which, such as ${overrideCommand(only.id)}`);
   }
   return accept(state, 'resumed', { operation: only.id, message: `${cluster}: operation ${only.id} no longer waits for a window` });
-}
-
-export function overrideCommand(operation: string): string {
-  return `slipway resume operation ${operation} --outside-window REASON`;
 }

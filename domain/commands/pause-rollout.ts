@@ -1,8 +1,8 @@
 import { defined } from '../../api/defined.ts';
-import { pauseOf, recordRolloutControl } from '../rollout/hold-rollout.ts';
+import { pauseOf } from '../state/pause-cluster.ts';
+import { recordRolloutControl, noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
-import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { goOn } from './go-on.ts';
 
 export type PauseRolloutRequest = Caller & { readonly owner: Owner; readonly paused: boolean };

@@ -1,7 +1,6 @@
 import { defined } from '../../api/defined.ts';
-import { recordRolloutControl } from '../rollout/hold-rollout.ts';
+import { recordRolloutControl, accept, type Caller, type Decision, refuse } from './command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { accept, type Caller, type Decision, refuse } from './command.ts';
 
 export type PauseRequest = Caller & { readonly paused: boolean };
 

@@ -2,7 +2,7 @@ import { compareDesired, describeChange } from '../../api/compare/compare-desire
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
-import { pauseReasons } from '../rollout/hold-rollout.ts';
+import { pauseReasons } from '../state/pause-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isSameOwner, mapOwners, describeOwner, findDesired, type Owner } from '../state/owner.ts';
 import { mayRoll } from './check-rollout.ts';

@@ -2,7 +2,7 @@ import { compareDesired, describeChange } from '../../api/compare/compare-desire
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { checkSkew } from '../../api/validation/versions.ts';
-import { pauseReasons } from '../rollout/hold-rollout.ts';
+import { pauseReasons } from '../state/pause-cluster.ts';
 import { noWayBack } from '../rollout/point-of-no-return.ts';
 import { withEarlierTemplate } from '../rollout/undo-template.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

@@ -1,5 +1,5 @@
 import { hasRolloutLeft } from '../commands/change-cluster.ts';
-import type { CheckResult } from '../plan/plan-facts.ts';
+import type { CheckResult } from '../holds/facts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { failingReasons } from '../state/conditions.ts';
 import type { ClusterObservation } from '../state/observation.ts';

@@ -1,6 +1,6 @@
 import type { MirrorEvent } from './mirror-object.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { type ExplainedWait, explainWait } from '../status/waiting.ts';
+import { type ExplainedWait, explainWait } from '../holds/explained-wait.ts';
 import { describeOwner, kindOf, ownersIn } from '../state/owner.ts';
 import { findWaits } from '../status/waits.ts';
 import { heldMachines } from '../state/wait.ts';

@@ -11,7 +11,7 @@ import type { MaintenanceVerb } from '../state/operation-kinds.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { bump } from '../state/update-state.ts';
 import { causeOf } from '../state/wait.ts';
-import { explainWait, patienceMs, type ExplainedWait } from '../status/waiting.ts';
+import { explainWait, type ExplainedWait, patienceMs } from '../holds/explained-wait.ts';
 import { findWaits } from '../status/waits.ts';
 import { nextForRemoval } from '../status/ways-out.ts';
 

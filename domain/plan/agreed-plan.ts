@@ -11,12 +11,13 @@ import { includesOwner } from '../state/scope.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import { stepKinds } from '../steps/step-kinds.ts';
 import { projectStep, type ProjectedStep } from './project-step.ts';
-import { controlPlaneRollout, templateWhileHeld } from '../rollout/control-plane-rollout.ts';
-import { poolHeldUp } from '../rollout/plan-pool.ts';
+import { controlPlaneRollout, templateWhileHeld } from './control-plane-rollout.ts';
+import { poolHeldUp } from './plan-pool.ts';
 import { etcdReasons, outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { wantedTemplates } from '../rollout/wanted-templates.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
+import { isPostponed } from '../state/wait.ts';
 
 export type PlanFollowed =
   /** The next steps match the plan that the user confirmed. `state` keeps only the rest of that plan. */
@@ -134,8 +135,7 @@ function hasMachineTakenBack({ machines }: ClusterState, { machine: name }: Plan
  */
 function isHeld(state: ClusterState, { role }: Machine, deployment: DesiredMachineDeployment | undefined): boolean {
   if (role === 'worker') return deployment !== undefined && poolHeldUp(state, deployment) !== undefined;
-  const { heldUp } = controlPlaneRollout(state);
-  return heldUp?.person === true || heldUp?.cause?.type === 'window';
+  return isPostponed(controlPlaneRollout(state).heldUp);
 }
 
 /**

@@ -4,6 +4,7 @@ import { destroys, stepKinds } from '../steps/step-kinds.ts';
 import type { Drift } from './find-drift.ts';
 import type { ProjectedStep } from './project-step.ts';
 import type { PlanOrder } from '../state/operation.ts';
+import type { Prediction } from '../holds/hold.ts';
 
 /**
  * create     the cluster does not exist yet
@@ -16,7 +17,7 @@ import type { PlanOrder } from '../state/operation.ts';
 export type PlanAction = 'create' | 'change' | 'resume' | 'attach' | 'unchanged' | 'refuse';
 
 /** What `apply` would do, in order. The functions that decide the real steps also make this plan. */
-export type ClusterPlan = {
+export type ClusterPlan = Prediction & {
   readonly cluster: string;
   readonly action: PlanAction;
   readonly reasons: readonly string[];
@@ -27,17 +28,8 @@ export type ClusterPlan = {
   readonly waiting: readonly { readonly subject: string; readonly reasons: readonly string[] }[];
   /** Temporary conditions, such as a Pod that is still starting, that the planned steps will wait for. They are not part of `order`. */
   readonly waits?: readonly { readonly subject: string; readonly reasons: readonly string[] }[];
-  /** Points at which a person will have to approve before the rollout continues. */
-  readonly gates?: readonly string[];
-  /**
-   * Claims that no person has given up, on Machines that the plan removes. Each removal waits for its claims to go, unless the machine is
-   * already `gone`.
-   */
-  readonly data?: readonly { readonly machine: string; readonly claims: readonly string[]; readonly gone?: true }[];
   /** The Helm releases whose change concerns definitions or data, or has warnings. */
   readonly releases?: readonly ReleasePreview[];
-  /** Maintenance windows, hooks and ClusterChecks that will hold steps of the plan, one line each. */
-  readonly holds?: readonly string[];
   /** Order of steps that `apply` must follow once the user has confirmed this plan. */
   readonly order?: PlanOrder;
   /** Problems of the cluster that do not prevent this change. Undefined: none. */

@@ -22,7 +22,7 @@ import {
   planUploadConfig,
   targetReplicas,
   type ControlPlaneRollout,
-} from '../rollout/control-plane-rollout.ts';
+} from './control-plane-rollout.ts';
 import { nextVersion } from '../rollout/wanted-templates.ts';
 import { controlPlaneDomains } from '../scale/failure-domains.ts';
 import { planLostMachines } from '../recovery/plan-recovery.ts';
@@ -31,7 +31,8 @@ import { planControlPlane } from '../scale/plan-control-plane.ts';
 import type { Wait } from '../state/wait.ts';
 import { allStepKinds, bootstraps, workOf, disturbsCluster } from '../steps/step-kinds.ts';
 import { stepWarnings } from './cluster-plan.ts';
-import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
+import { mustLookFirst, viewControlPlane } from './plan-facts.ts';
+import type { PlanFacts } from '../holds/facts.ts';
 import { mapObserved } from '../state/observation.ts';
 import { interruptsApi } from '../rollout/template-parts.ts';
 import { versionToRehearse } from '../rollout/rehearsal.ts';

@@ -10,7 +10,7 @@ import { isReused } from '../state/recovery.ts';
 import { isGivenUp } from '../state/remediation.ts';
 import type { RemovalData } from '../state/step.ts';
 import { destroys } from '../steps/step-kinds.ts';
-import { isGone, type PlanFacts, type CheckResult } from './plan-facts.ts';
+import { isGone, type PlanFacts, type CheckResult } from '../holds/facts.ts';
 import { onlyOperationOf } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
 import { touchesOwner } from '../state/scope.ts';

@@ -1,9 +1,6 @@
-import { defined } from '../../api/defined.ts';
-import { describeLocalTime, findWindow, type MaintenanceSchedule } from '../../api/maintenance-schedule.ts';
-import { writeSeconds } from '../../api/validation/durations.ts';
 import { startAutomatic } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { estimateSteps, type Estimate } from '../progress/durations.ts';
+import { estimateSteps } from '../progress/durations.ts';
 import { describeEnd, renewAtLatest } from '../state/expiring.ts';
 import { isStaying, controlPlanesOf } from '../state/machine.ts';
 import { openMaintenance } from '../state/maintenance.ts';
@@ -19,17 +16,16 @@ import type { StepKind } from '../state/step.ts';
 import { bump, withOperation } from '../state/update-state.ts';
 import type { Wait, WindowWait } from '../state/wait.ts';
 import { closedWindow, isOutsideWindow, isWaitingForWindow, windowWaitOf, clusterStepsWait, rolloutOperation } from '../state/windows.ts';
-import { pauseOf } from '../rollout/hold-rollout.ts';
+import { pauseOf } from '../state/pause-cluster.ts';
 import { behindTemplate, outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
 import { isMadeBy, nextImageUpdate } from '../rollout/host-images.ts';
 import { disturbsCluster, stepKinds } from '../steps/step-kinds.ts';
 import { planLanes } from './lifecycle.ts';
-import { replacedPools } from '../rollout/hand-over.ts';
+import { replacedPools } from './hand-over.ts';
 import { isOlder } from '../version/oldest-version.ts';
-
-/** The next Machine of a rollout or patch, or steps that disturb the whole cluster. It must fit into a maintenance window. */
-export type WindowWork = Pick<WindowWait, 'subject' | 'role' | 'finishing' | 'ofClusterSteps'> & { readonly estimate: Estimate };
+import type { WindowWork } from '../holds/hold.ts';
+import { waitForWindow } from '../holds/window.ts';
 
 /**
  * Records what may not begin at `now` because of the cluster's MaintenanceSchedule. The planner has no clock and reads this record, so
@@ -131,19 +127,6 @@ function nextStep(
   if (operation.phase !== 'Running' || operation.outsideWindow !== undefined) return [];
   const hasBegun = state.steps.some((step) => step.operation === operation.id && step.kind === kind && step.machine === machine);
   return hasBegun ? [] : [{ subject: operation.id, estimate: estimateSteps(state, owner, [kind]) }];
-}
-
-/** Returns the wait of work that would not end within the current window. Undefined: it may begin now. */
-export function waitForWindow(schedule: MaintenanceSchedule, { estimate, ...work }: WindowWork, now: number): WindowWait | undefined {
-  const until = findWindow(schedule, now, estimate.ms)?.start;
-  if (until !== undefined && until <= now) return undefined;
-  const reason =
-    until === undefined
-      ? 'no maintenance window is long enough'
-      : `waits for the maintenance window that opens at ${describeLocalTime(until, schedule)}`;
-  const time = writeSeconds(Math.ceil(estimate.ms / 60_000) * 60);
-  const needs = `needs ${time} at a time (${estimate.isMeasured ? 'as measured' : 'not measured yet'})`;
-  return { ...work, cause: { type: 'window' }, reasons: [reason, needs], ...defined({ until }) };
 }
 
 function withWaits(state: ClusterState, waits: readonly WindowWait[], now: number): ClusterState {

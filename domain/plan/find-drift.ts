@@ -1,6 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying, type Machine, type MachineRole } from '../state/machine.ts';
-import type { PlanFacts } from './plan-facts.ts';
+import type { PlanFacts } from '../holds/facts.ts';
 import { quorumOf } from '../quorum/membership.ts';
 import { kindOf, machinesOf } from '../state/owner.ts';
 

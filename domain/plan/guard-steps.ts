@@ -9,7 +9,7 @@ import { runningSteps, type LanePlan, type WantedStep, type PlannedStep } from '
 import { concerns, heldMachines, type Wait } from '../state/wait.ts';
 import { destroys, draining, stepKinds } from '../steps/step-kinds.ts';
 import { decideData, decideDisruption, failingChecks, type Disruption, type DisruptionFacts, describeData } from './decide-disruption.ts';
-import type { PlanFacts } from './plan-facts.ts';
+import type { PlanFacts } from '../holds/facts.ts';
 
 type Held = { readonly machine: Machine; readonly decision: Exclude<Disruption, { action: 'go' }> };
 

@@ -4,7 +4,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isOpen } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { runningSteps } from '../state/plan-parts.ts';
-import type { DatedWait, Wait } from '../state/wait.ts';
+import { type DatedWait, type Wait, isPostponed } from '../state/wait.ts';
 import { recheckEveryMs, type StepPlan } from './step-plan.ts';
 import type { Condition } from '../state/conditions.ts';
 
@@ -18,7 +18,7 @@ export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number):
     const operation = operationOfOwner(state, { role, name: subject });
     return operation === undefined || !isOpen(operation);
   };
-  const held = plan.waiting.filter(({ recheck, person, cause }) => recheck === true || person === true || cause?.type === 'window');
+  const held = plan.waiting.filter((wait) => wait.recheck === true || isPostponed(wait));
   // Records only one wait for each control plane or MachineDeployment: the new plan's wait replaces the stored one.
   const isTold = (known: DatedWait): boolean => held.some(({ subject, role }) => subject === known.subject && role === known.role);
   const holdUps = [

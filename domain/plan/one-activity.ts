@@ -1,5 +1,5 @@
 import { abilitiesOf } from '../../api/provider-abilities.ts';
-import { addonImageSources } from '../rollout/control-plane-rollout.ts';
+import { addonImageSources } from '../steps/machine-inputs.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import { plannedId } from '../steps/step-kinds.ts';

@@ -7,8 +7,8 @@ import { endpointOf, isSameEndpoint, wantedEndpoint } from '../rollout/endpoint-
 import { isRecovering } from '../state/recovery.ts';
 import { operationOfStep, ownerOfStep } from '../state/operations-of.ts';
 import { pendingReleases } from '../helm/plan-releases.ts';
-import { cancelWait } from '../rollout/hold-rollout.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
+import { findHold } from '../holds/holds.ts';
 
 /** Steps beside which no other may start, because it would give a Machine the former endpoint, or restart a second API server. */
 const exclusive: readonly StepKind[] = ['OpenEndpoint', 'MoveClients'];
@@ -37,7 +37,9 @@ export function waitForEndpoint(state: ClusterState): Wait | undefined {
   const used = [endpointOf(allocation), ...(allocation.move.hasOldClients === true ? allocation.move.others : [])];
   const isAtMachine = machines.some(({ address }) => used.some(({ host }) => host === address));
   const owner = ownerOfControlPlane(desired);
-  return isAtMachine ? (cancelWait(state, owner) ?? { subject: owner.name, role: owner.role, reasons: [firstReason] }) : undefined;
+  return isAtMachine
+    ? (findHold(state, { purpose: 'settings', owner }) ?? { subject: owner.name, role: owner.role, reasons: [firstReason] })
+    : undefined;
 }
 
 const firstReason = 'the cluster moves to its new endpoint first';

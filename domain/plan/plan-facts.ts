@@ -4,12 +4,11 @@ import { condition, type Condition } from '../state/conditions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isToGoFirst, hooksOf } from '../state/machine-annotations.ts';
 import { controlPlanesOf, isMade, type Machine } from '../state/machine.ts';
-import type { Observed, ObservedNode, ObservedData } from '../state/observation.ts';
 import { hasRank } from '../state/operation-kinds.ts';
 import type { Operation } from '../state/operation.ts';
 import { hasPrepared, runningSteps } from '../state/plan-parts.ts';
 import { machinesToRemediate } from '../signals/signals.ts';
-import { controlPlaneRollout, canNoLongerJoin } from '../rollout/control-plane-rollout.ts';
+import { controlPlaneRollout, canNoLongerJoin } from './control-plane-rollout.ts';
 import { waysBack } from '../rollout/point-of-no-return.ts';
 import {
   componentConditions,
@@ -18,41 +17,9 @@ import {
   type ControlPlaneMachine,
   type ControlPlaneView,
 } from '../quorum/control-plane-view.ts';
-import type { EtcdMember } from '../quorum/etcd-member.ts';
 import { joiningEtcd } from '../rollout/etcd-versions.ts';
-import type { FreeHosts } from '../rollout/upgrade-way.ts';
 import { bootstraps } from '../steps/step-kinds.ts';
-
-/** Health of a static Pod on a control-plane Machine. */
-export type ObservedComponent = {
-  readonly machine: string;
-  readonly type: Exclude<ComponentCondition, 'NodeExists'>;
-  readonly healthy: boolean;
-  /** Why the Pod is unhealthy. Empty if it is healthy. */
-  readonly message: string;
-};
-
-/** Result of a ClusterCheck. It passes if `problems` is empty. A problem names objects, but never contains their values. */
-export type CheckResult = { readonly name: string; readonly problems: readonly string[]; readonly selectsNothing?: true };
-
-/**
- * What the planner reads from the running cluster to select Machines or to change etcd's membership: Nodes, infrastructure, etcd members
- * and static Pods. A field that could not be read holds the reason.
- */
-export type PlanFacts = {
-  readonly nodes: Observed<readonly ObservedNode[]>;
-  readonly infrastructure: Observed<readonly { readonly name: string; readonly state: 'running' | 'stopped' | 'absent' }[]>;
-  readonly etcd: Observed<readonly EtcdMember[]>;
-  readonly components: Observed<readonly ObservedComponent[]>;
-  /** Number of free hosts. Undefined if the planner has not asked for it, because no decision depends on it. */
-  readonly freeHosts?: Observed<FreeHosts>;
-  /** Data on the cluster's Machines. Undefined: not requested. */
-  readonly data?: ObservedData;
-  /** True in `slipway plan`, which also shows the steps that follow a wait for data, hooks or checks. */
-  readonly isPreview?: true;
-  /** One result for each requested ClusterCheck. Undefined: none was requested. */
-  readonly checks?: readonly CheckResult[];
-};
+import { type PlanFacts, isGone } from '../holds/facts.ts';
 
 /**
  * Treats Machines that were created while the provider was being queried as running. Otherwise the planner would miss them in the
@@ -119,15 +86,6 @@ function viewMachine(machine: Machine, facts: PlanFacts): ControlPlaneMachine {
     gone: isGone(machine, facts),
     conditions: componentConditions.map((type) => componentCondition(machine, type, facts)),
   };
-}
-
-/**
- * True if the Machine's infrastructure was removed outside of Slipway. Its disk is lost with it, so the Machine cannot
- * come back.
- */
-export function isGone(machine: Machine, { infrastructure }: PlanFacts): boolean {
-  if (!isMade(machine) || !infrastructure.known) return false;
-  return !infrastructure.value.some((found) => found.name === machine.name && found.state !== 'absent');
 }
 
 function componentCondition({ name }: Machine, type: ComponentCondition, { nodes, components }: PlanFacts): Condition {

@@ -1,4 +1,4 @@
-import { controlPlaneRollout, planUploadConfig } from '../rollout/control-plane-rollout.ts';
+import { controlPlaneRollout, planUploadConfig } from './control-plane-rollout.ts';
 import { isLoginOutdated, loginHash } from '../rollout/published.ts';
 import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

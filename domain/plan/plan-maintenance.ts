@@ -7,7 +7,7 @@ import { ownerOfStep } from '../state/operations-of.ts';
 import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
 import type { StepKind } from '../state/step.ts';
 import { windowWaitOf } from '../state/windows.ts';
-import type { PlanFacts } from './plan-facts.ts';
+import type { PlanFacts } from '../holds/facts.ts';
 import { holdBack, recheckEveryMs, waitForRunning, waitingPlan, type StepPlan } from './step-plan.ts';
 
 /** Plans the renewal of certificates. It waits for the control plane's steps, unless the API is down: they may then be waiting for it. */

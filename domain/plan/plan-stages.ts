@@ -10,7 +10,7 @@ import { describePause, pauseThatHolds } from '../state/pause-cluster.ts';
 import { controlPlaneWait, runningSteps, type WantedStep } from '../state/plan-parts.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { planLife } from './lifecycle.ts';
-import type { PlanFacts } from './plan-facts.ts';
+import type { PlanFacts } from '../holds/facts.ts';
 import { planDefragmentation, planRenewal } from './plan-maintenance.ts';
 import { planImageUpdate, planPatch } from './plan-patch.ts';
 import { planReplacement } from './side-by-side.ts';

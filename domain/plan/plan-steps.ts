@@ -3,7 +3,7 @@ import { hasStage } from '../state/operation-kinds.ts';
 import { operationOfOwner, plannedOperations } from '../state/operations-of.ts';
 import { withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
 import type { Wait } from '../state/wait.ts';
-import type { PlanFacts } from './plan-facts.ts';
+import type { PlanFacts } from '../holds/facts.ts';
 import { maintenanceFirst } from './plan-maintenance.ts';
 import { planDelete, planStages } from './plan-stages.ts';
 import { holdBack, waitingPlan, finished, waitForRunning, type StepPlan } from './step-plan.ts';

@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { mapObserved, type Observed, type ObservedNode } from '../state/observation.ts';
-import type { PlanFacts } from './plan-facts.ts';
+import type { PlanFacts } from '../holds/facts.ts';
 import { componentConditions } from '../quorum/control-plane-view.ts';
 import { isMemberOf, type EtcdMember } from '../quorum/etcd-member.ts';
 import { olderEtcdTemplate } from '../rollout/machine-template.ts';

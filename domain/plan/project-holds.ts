@@ -3,7 +3,7 @@ import { writeSeconds } from '../../api/validation/durations.ts';
 import { claimsOn } from '../state/machine-data.ts';
 import { behindTemplate } from '../rollout/rollout-turn.ts';
 import { destroys, draining } from '../steps/step-kinds.ts';
-import { findWork, waitForWindow } from './decide-windows.ts';
+import { findWork } from './decide-windows.ts';
 import { planUpgrade, recordUpgradeWays } from '../rollout/upgrade-way.ts';
 import { hooksOf } from '../state/machine-annotations.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
@@ -14,17 +14,14 @@ import { includesOwner } from '../state/scope.ts';
 import { rolloutOperation } from '../state/windows.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { failingChecks } from './decide-disruption.ts';
-import { isGone, type PlanFacts } from './plan-facts.ts';
+import { isGone, type PlanFacts } from '../holds/facts.ts';
+import type { Prediction } from '../holds/hold.ts';
+import { predictHolds } from '../holds/holds.ts';
 
 type Projected = Pick<ClusterPlan, 'steps' | 'waiting'>;
 
 /** Predicts where data, hooks, checks and maintenance windows will hold an operation's steps. */
-export function projectHolds(
-  state: ClusterState,
-  operation: string,
-  projected: Projected,
-  facts: PlanFacts,
-): Pick<ClusterPlan, 'data' | 'holds'> {
+export function projectHolds(state: ClusterState, operation: string, projected: Projected, facts: PlanFacts): Prediction {
   const leaving = machinesToRemove(state, operation, projected);
   const removed = new Set(leaving.map(({ name }) => name));
   const data = leaving.flatMap((machine) => {
@@ -35,21 +32,19 @@ export function projectHolds(
   const isChecked = projected.steps.some(
     ({ kind, machine }) => draining.includes(kind) && !state.machines.some((each) => each.name === machine && !isStaying(each)),
   );
-  const windows = describeWindows(recordUpgradeWays(state, facts), operation, projected, facts.nodes.at);
-  return withoutEmpty({ data, holds: [...windows, ...describeHooks(state, leaving), ...(isChecked ? describeChecks(state, facts) : [])] });
-}
-
-/** Returns a line for each rollout or patch of the operation that keeps to the cluster's maintenance windows. */
-function describeWindows(state: ClusterState, id: string, { steps }: Projected, now: number): readonly string[] {
-  const { maintenanceSchedule: schedule } = state.desired;
-  if (schedule === undefined) return [];
-  return findWork(state, steps)
-    .filter(({ subject, role }) => (role === undefined ? subject : rolloutOperation(state, { role, name: subject })?.id) === id)
-    .map((work) => {
-      const { reasons = ['a maintenance window is open; Machines that would not end within it wait for the next one'] } =
-        waitForWindow(schedule, work, now) ?? {};
-      return `${work.subject}: ${reasons.join('; ')}`;
-    });
+  const { steps } = projected;
+  const windowWork =
+    state.desired.maintenanceSchedule === undefined
+      ? []
+      : findWork(recordUpgradeWays(state, facts), steps).filter(
+          ({ subject, role }) => (role === undefined ? subject : rolloutOperation(state, { role, name: subject })?.id) === operation,
+        );
+  const { gates, holds = [] } = predictHolds(state, { facts, steps, leaving, windowWork });
+  return withoutEmpty({
+    gates,
+    data,
+    holds: [...holds, ...describeHooks(state, leaving), ...(isChecked ? describeChecks(state, facts) : [])],
+  });
 }
 
 /** Returns the existing Machines that the operation removes, including those whose steps cannot be predicted yet. */

@@ -10,21 +10,22 @@ import type { Machine } from '../state/machine.ts';
 import { findOwner } from '../state/owner.ts';
 import type { StepKind } from '../state/step.ts';
 import { nameMissingMachines } from './name-machines.ts';
-import type { PlanFacts } from './plan-facts.ts';
+import type { PlanFacts } from '../holds/facts.ts';
 import { runningSteps, type PlannedSurge } from '../state/plan-parts.ts';
 import { planSteps, type ClusterStepPlan } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
 import { projectFacts, settleFacts } from './project-facts.ts';
 import { recordEtcdVersions } from '../rollout/etcd-versions.ts';
-import { gatesAhead, withGatesOpen } from '../rollout/hold-rollout.ts';
 import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
 import { recordUpgradeWays, lacksSpareHost } from '../rollout/upgrade-way.ts';
 import { recordWindows } from './decide-windows.ts';
-import { templateWhileHeld } from '../rollout/control-plane-rollout.ts';
+import { templateWhileHeld } from './control-plane-rollout.ts';
 import { noteNoSpareHost, mayLeaveFirst } from '../rollout/spare-hosts.ts';
 import type { Operation } from '../state/operation.ts';
+import { APPROVAL_GATES } from '../../api/approval-gates.ts';
+import { rolloutId } from '../rollout/wanted-templates.ts';
 
-type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits' | 'gates'>;
+type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits'>;
 
 /**
  * Limit for the number of planning rounds per Machine. Replacing one Machine takes four, so a plan that needs 20 for
@@ -40,11 +41,9 @@ const needsFreeHost = 'the only control plane needs a free host for its replacem
  */
 export function projectSteps(state: ClusterState, operation: string, facts: PlanFacts): Projection {
   const steps: ProjectedStep[] = [];
-  const gates = gatesAhead(state);
   const { controlPlane, machineDeployments } = state.desired;
   const replicas = [controlPlane, ...machineDeployments].reduce((sum, owner) => sum + owner.replicas, 0);
   const maximumRounds = roundsOfEach * (state.machines.length + replicas + 1);
-  const replaced = (): boolean => steps.some(({ from }) => from !== undefined);
   const lacksHost = ({ role, owner: name }: PlannedSurge): boolean => lacksSpareHost(state, { role, name }, facts.freeHosts);
   let seen = facts;
   let waits: ClusterPlan['waiting'] = [];
@@ -73,7 +72,6 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
         steps,
         waiting: waitingOf(state, withoutWindowWaits(current, plan, operation)),
         ...(waits.length > 0 ? { waits } : {}),
-        ...(gates.length > 0 && replaced() ? { gates } : {}),
       };
     }
     for (const planned of plan.operations.get(operation)?.start ?? []) steps.push({ ...projectStep(current, planned), round });
@@ -171,4 +169,11 @@ function nameNewMachines(state: ClusterState, surge: readonly PlannedSurge[] = [
 function newNamesSoFar({ machines, steps }: ClusterState): number {
   const names = [...machines.map(({ name }) => name), ...steps.map(({ machine = '' }) => machine)];
   return Math.max(0, ...names.map((name) => Number(/\(new (\d+)\)/.exec(name)?.[1] ?? 0)));
+}
+
+/** Returns the cluster state as if every approval had been given, so that a preview also shows the steps after an approval. */
+function withGatesOpen(state: ClusterState): ClusterState {
+  const rollout = rolloutId(state.desired);
+  const approvals = APPROVAL_GATES.map((gate) => ({ gate, rollout, actor: '', at: 0, reason: '' }));
+  return { ...state, rollouts: { ...state.rollouts, approvals } };
 }

@@ -2,10 +2,10 @@ import { dataAtStake, claimsOn } from '../state/machine-data.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine, workersOf } from '../state/machine.ts';
 import { allStepKinds, stepKinds, workOf } from '../steps/step-kinds.ts';
-import type { PlanFacts } from './plan-facts.ts';
+import type { PlanFacts } from '../holds/facts.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, readyToBootstrap, type LanePlan, type Purpose, type WantedStep } from '../state/plan-parts.ts';
-import { planPool, poolHeldUp, poolToComeLater, surgeWhileHeld } from '../rollout/plan-pool.ts';
+import { planPool, poolHeldUp, poolToComeLater, surgeWhileHeld } from './plan-pool.ts';
 import { machinesToRemediate } from '../signals/signals.ts';
 import { strandedWorkers } from '../recovery/plan-recovery.ts';
 import { isRecovering } from '../state/recovery.ts';
@@ -13,9 +13,9 @@ import { addonsFirst, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isReadyLongEnough, viewWorker } from '../scale/view-worker.ts';
 import { toRemoval, type PoolRemoval } from '../rollout/decide-worker-rollout.ts';
-import { cancelWait } from '../rollout/hold-rollout.ts';
-import { limitHandOver } from '../rollout/hand-over.ts';
+import { limitHandOver } from './hand-over.ts';
 import { bringUp } from './new-machines.ts';
+import { findHold } from '../holds/holds.ts';
 
 /** Plans the steps of each MachineDeployment separately, including removed ones that still have Machines. */
 export function planWorkerLanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
@@ -61,8 +61,8 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
     (deployment === undefined || heldUp === undefined ? 0 : surgeWhileHeld(state, deployment));
   const isBack = state.recovery?.restored === true;
   if (excess <= 0 && (!isRolling || heldUp !== undefined) && !isBack) return { start, waiting };
-  const cancelled = cancelWait(state, { role: 'worker', name: owner }, 'surplus');
-  if (cancelled !== undefined) return { start, waiting: [cancelled] };
+  const scaleHeld = findHold(state, { purpose: 'scale', owner: { role: 'worker', name: owner } });
+  if (scaleHeld !== undefined) return { start, waiting: [scaleHeld] };
   if (facts === undefined) return { start, waiting, needsFacts: true };
   // Removes no worker while the Nodes cannot be read, because a healthy Machine might be removed and a broken one kept.
   if (!facts.nodes.known) {

@@ -42,7 +42,7 @@ export type Patience = 'full' | 'whileItRuns' | 'none';
  * How long a phase waits for a connection to return. A restart of an API server, a boot or the replacement of a network
  * switch takes less.
  */
-export const patienceMs = 10 * 60_000;
+export const outlastMs = 10 * 60_000;
 
 /** Error name in the evidence of a step whose Machine is stopped or gone. */
 export const machineDownError = 'MachineDownError';
@@ -68,7 +68,7 @@ export function decideAfterFailure(failure: {
   const { error, patience, times, failingForMs, machine } = failure;
   if (!passingErrors.includes(error) || patience === 'none') return { action: 'stop' };
   if (machine === 'absent' || (machine === 'stopped' && patience === 'whileItRuns')) return { action: 'stop', machine };
-  if (failingForMs >= patienceMs) return { action: 'stop', waitedMs: failingForMs };
+  if (failingForMs >= outlastMs) return { action: 'stop', waitedMs: failingForMs };
   return { action: 'retry', afterMs: Math.min(longestPauseMs, 1000 * 2 ** (times - 1)) };
 }
 

@@ -48,7 +48,9 @@ function upgradeFailures(stored: ClusterState & { readonly troubles?: ClusterSta
 function upgradeWaits(state: ClusterState): ClusterState {
   const holdUps = state.holdUps?.map((wait): DatedWait => {
     const gate = APPROVAL_GATES.find((each) => wait.reasons.some((reason) => reason.endsWith(` --gate ${each} --reason …`)));
-    return wait.cause !== undefined || gate === undefined ? wait : { ...wait, cause: { type: 'gate', gate } };
+    if (wait.cause !== undefined || (gate === undefined && wait.recheck === true)) return wait;
+    if (gate !== undefined) return { ...wait, cause: { type: 'gate', gate } };
+    return { ...wait, cause: { type: state.rollouts?.paused?.some(({ owner }) => owner === wait.subject) === true ? 'pause' : 'cancel' } };
   });
   const steps = state.steps.map((step) => {
     const { longWait, ...rest } = step;

@@ -9,7 +9,7 @@ import { ownerOf } from '../state/owner.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { remediationOf, runningRemediation, type Remediation } from '../state/remediation.ts';
 import { lookedAgainMs } from '../state/watched-time.ts';
-import { findHold, type Hold } from './find-hold.ts';
+import { findRemediationWait, type RemediationWait } from './remediation-wait.ts';
 import { lateStarts } from './late-starts.ts';
 import { alertExpiries } from '../signals/alerts.ts';
 import { isOfNode, rulesOf } from '../signals/rules.ts';
@@ -19,7 +19,7 @@ import { isJustReinstalled } from '../steps/host-fate.ts';
 export type RemediationDecision =
   /** The Machine has no health signals, or none that a rule acts on. */
   | { readonly action: 'none'; readonly reasons: readonly string[] }
-  | ({ readonly action: 'wait' } & Hold)
+  | ({ readonly action: 'wait' } & RemediationWait)
   | { readonly action: RemediationAction; readonly signal: SeenSignal; readonly reasons: readonly string[] };
 
 /** Delay before a Machine is remediated after a remediation, upgrade, patch or renewal, because outdated health signals may still arrive. */
@@ -76,7 +76,7 @@ export function decideRemediation(
   const { signal } = first;
   const isAgain = first.rung === 'reprovision' && isJustReinstalled(machine, now);
   const rung = isAgain ? 'breakfix' : first.rung;
-  const hold = findHold(state, { machine, signal: signal.signal, rung, asked }, now);
+  const hold = findRemediationWait(state, { machine, signal: signal.signal, rung, asked }, now);
   const reasons = [signal.message, ...(first.restart === undefined ? [] : [describeRestart(first.restart)])];
   if (isAgain) reasons.push('its host was installed anew less than a day ago');
   if (hold === undefined) return { action: rung, signal, reasons };
@@ -131,7 +131,7 @@ export function decideLateStart(state: ClusterState, late: SeenSignal, now: numb
   if (late.since > now) {
     return { action: 'wait', reasons: ['it is starting'], waitsFor: `Machine ${machine.name} to become a Node`, until: late.since };
   }
-  const hold = findHold(state, { machine, signal: late.signal, rung: 'reprovision', asked: false }, now);
+  const hold = findRemediationWait(state, { machine, signal: late.signal, rung: 'reprovision', asked: false }, now);
   return hold === undefined ? { action: 'reprovision', signal: late, reasons: [late.message] } : { action: 'wait', ...hold };
 }
 
@@ -139,7 +139,7 @@ export function decideLateStart(state: ClusterState, late: SeenSignal, now: numb
  * Returns why this Machine is not remediated, if a person has decided so: in the manifest, with an annotation, or by
  * stopping its remediation. A person who has `asked` for it overrides an earlier cancel.
  */
-function findOwnHold(state: ClusterState, machine: Machine, asked = false): Hold | undefined {
+function findOwnHold(state: ClusterState, machine: Machine, asked = false): RemediationWait | undefined {
   if (state.desired.remediation?.off === true) {
     return { reasons: ['the manifest turns remediation off'], waitsFor: 'a manifest that turns remediation on', person: true };
   }

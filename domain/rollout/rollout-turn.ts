@@ -1,17 +1,17 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { lastChange } from '../state/operations-of.ts';
+import { lastChange, cancelOf } from '../state/operations-of.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { isTooOld, firstSafeRelease } from '../version/etcd-upgrade.ts';
 import type { MachineTemplate } from './machine-template.ts';
 import { certificateDaysOf, outdatedReasons, rolloutDatesOf } from './outdated.ts';
-import { holdReasons } from './hold-rollout.ts';
 import { publishedBefore, wantedPublished } from './published.ts';
 import { oldestServing, wantedTemplates, type WantedTemplates } from './wanted-templates.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { ownerOfControlPlane, machinesOf } from '../state/owner.ts';
 import { isOutsideWindow, windowWait } from '../state/windows.ts';
+import { pauseOf } from '../state/pause-cluster.ts';
 
 /** Reasons for replacement, by name, for the outdated Machines of one control plane or MachineDeployment. */
 export type Outdated = ReadonlyMap<string, readonly string[]>;
@@ -83,7 +83,7 @@ export function addonsFirst(state: ClusterState, deployment: DesiredMachineDeplo
 
 function goesBesidePaused(state: ClusterState, deployment: DesiredMachineDeployment): boolean {
   const controlPlane = ownerOfControlPlane(state.desired);
-  const isPaused = holdReasons(state, controlPlane).length > 0;
+  const isPaused = (pauseOf(state, controlPlane) ?? cancelOf(state, controlPlane)) !== undefined;
   const isOverridden = windowWait(state, controlPlane) !== undefined && isOutsideWindow(state, { role: 'worker', name: deployment.name });
   return (isPaused || isOverridden) && !needsNewer(state, deployment);
 }
@@ -99,4 +99,10 @@ function controlPlaneFirst({ desired }: ClusterState): string {
 
 function needsNewer({ machines }: ClusterState, { version }: DesiredMachineDeployment): boolean {
   return isOlder(oldestServing(machines) ?? version, version);
+}
+
+/** True if all control-plane Machines are up to date, but kube-proxy and CoreDNS have not been upgraded yet. */
+export function areAddonsBehind(state: ClusterState): boolean {
+  if (state.published === undefined || outdatedControlPlanes(state).size > 0) return false;
+  return state.published.addons !== wantedPublished(state.desired, wantedTemplates(state).controlPlane).addons;
 }

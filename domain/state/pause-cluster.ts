@@ -2,6 +2,8 @@ import type { ClusterState } from './cluster-state.ts';
 import { condition, type Condition } from './conditions.ts';
 import { hasRank } from './operation-kinds.ts';
 import type { Operation } from './operation.ts';
+import type { Owner } from './owner.ts';
+import type { RolloutPause } from './rollout-control.ts';
 
 type Pause = NonNullable<ClusterState['paused']>;
 
@@ -28,4 +30,18 @@ export function pauseThatHolds({ paused }: ClusterState, operation: Operation | 
   return paused !== undefined && operation !== undefined && hasRank(operation, 'recovery') && paused.at <= operation.startedAt
     ? undefined
     : paused;
+}
+
+export function pauseOf({ rollouts }: Pick<ClusterState, 'rollouts'>, { role, name }: Owner): RolloutPause | undefined {
+  return rollouts?.paused?.find((pause) => pause.owner === name && pause.role === role);
+}
+
+/**
+ * Returns why no Machine of this owner is replaced now. Empty: its rollout is not paused. Remediations and scaling continue
+ * during a pause.
+ */
+export function pauseReasons(state: ClusterState, owner: Owner): readonly string[] {
+  const pause = pauseOf(state, owner);
+  if (pause === undefined) return [];
+  return [`its rollout is ${describePause(pause)}`];
 }

@@ -34,6 +34,9 @@ export type Wait = {
 export type WaitCause =
   /** A rollout needs a person's approval. */
   | { readonly type: 'gate'; readonly gate: ApprovalGate }
+  /** A person has paused the rollout, or cancelled the operation that the work belongs to. */
+  | { readonly type: 'pause' }
+  | { readonly type: 'cancel' }
   /** A pool's rollout comes after that of the control plane or the add-ons. */
   | { readonly type: 'turn' }
   /** The work would not end within a maintenance window. The wait's `until` is undefined if no window is long enough. */
@@ -75,4 +78,9 @@ export function heldMachines({ cause }: Wait): readonly string[] {
 /** True if the wait is about this owner. Compares the role too, because a KubeadmControlPlane and a MachineDeployment may have the same name. */
 export function concerns({ subject, role }: Pick<Wait, 'subject' | 'role'>, owner: Owner): boolean {
   return subject === owner.name && (role === undefined || role === owner.role);
+}
+
+/** True if people have chosen that the work waits: by a pause, a cancel, a gate or a maintenance window. It may then wait for days. */
+export function isPostponed(wait: Wait | undefined): boolean {
+  return wait?.person === true || wait?.cause?.type === 'window';
 }

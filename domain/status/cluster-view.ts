@@ -4,15 +4,15 @@ import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { apiAddress, sshReach } from '../network/reach.ts';
 import { findOwner, machinesOf } from '../state/owner.ts';
 import { isStaying, type Machine, type MachineRole } from '../state/machine.ts';
-import { rolloutConditions } from '../rollout/rollout-conditions.ts';
-import { rolloutStatus } from '../rollout/rollout-status.ts';
+import { rolloutConditions } from './rollout-conditions.ts';
+import { rolloutStatus } from './rollout-status.ts';
 import { behindTemplate } from '../rollout/rollout-turn.ts';
 import { isOpen, type Operation } from '../state/operation.ts';
 import { remediationsUnderWay } from '../state/remediation.ts';
 import { describePart } from '../state/scope.ts';
 import { machinesDown } from './machines-down.ts';
 import { servingHost } from '../state/serving-host.ts';
-import { windowHoldUps } from './window-status.ts';
+import { windowHoldUps } from '../holds/window.ts';
 
 /** An object as the CLI prints it. Its phase may be any text, because `get --watch` shows removed objects as "Deleted". */
 export type ViewBy<Viewer extends (...facts: never[]) => object> = Omit<ReturnType<Viewer>, 'phase'> & { readonly phase: string };

@@ -5,7 +5,7 @@ import type { Owner } from '../state/owner.ts';
 import { hooksOf, nextHook } from '../state/machine-annotations.ts';
 import { heldMachines, type DatedWait } from '../state/wait.ts';
 import type { NextCommand } from './lost-next.ts';
-import { patienceMs, type ExplainedWait } from './waiting.ts';
+import { patienceMs, type ExplainedWait } from '../holds/explained-wait.ts';
 
 type Explanation = Pick<ExplainedWait, 'cause' | 'reasons' | 'waitsFor' | 'person' | 'next' | 'tellAt'>;
 

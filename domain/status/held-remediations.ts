@@ -20,7 +20,7 @@ import { describePause } from '../state/pause-cluster.ts';
 import { lastAction, runningRemediation } from '../state/remediation.ts';
 import type { Wait } from '../state/wait.ts';
 import { isBeingPatched } from '../steps/step-kinds.ts';
-import { patienceMs, type ExplainedWait } from './waiting.ts';
+import { patienceMs, type ExplainedWait } from '../holds/explained-wait.ts';
 import { waysOutOf } from './ways-out.ts';
 
 const namedAtMost = 3;

@@ -11,7 +11,7 @@ import { hasRank } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
 import { concerns } from '../state/wait.ts';
 import { machinesDown } from './machines-down.ts';
-import { patienceMs } from './waiting.ts';
+import { patienceMs } from '../holds/explained-wait.ts';
 
 /** A CLI command that Slipway suggests to the user. `subject`: name of the Machine or owner that it concerns. */
 export type NextCommand = { readonly subject: string; readonly command: string };

@@ -1,30 +1,29 @@
-import { defined } from '../../api/defined.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { breakfix, breakfixEnds } from '../commands/breakfix.ts';
-import { pauseOf, needsApproval } from '../rollout/hold-rollout.ts';
 import { quorumOf } from '../quorum/membership.ts';
 import { needsPerson } from '../remediation/decide-remediation.ts';
 import { joinedControlPlanes } from '../state/machine.ts';
 import { lostMachines } from '../state/lost-machines.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasStage } from '../state/operation-kinds.ts';
-import { automatic, isUnfinished, type Operation, onFailureOf } from '../state/operation.ts';
+import { type Operation, onFailureOf } from '../state/operation.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { operationOfOwner, runningStepsOf, cancelOf, unfinishedOperations } from '../state/operations-of.ts';
-import { describeOwner, type Owner } from '../state/owner.ts';
+import { operationOfOwner, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
+import { describeOwner, type Owner, ownerOfControlPlane } from '../state/owner.ts';
 import { beforePatch, machinesToPatch, openPatch } from '../state/patch.ts';
 import { describePause } from '../state/pause-cluster.ts';
-import { type DatedWait, causeOf, heldMachines } from '../state/wait.ts';
+import type { DatedWait } from '../state/wait.ts';
 import { explainHeld } from './held-machines.ts';
 import { heldRemediations } from './held-remediations.ts';
 import { isMajorityLost, nextForExpired, nextForLost, nextWithoutApiServer, type Seen } from './lost-next.ts';
 import { describeFailures } from './record-failure.ts';
-import { patienceMs, type ExplainedWait } from './waiting.ts';
+import { patienceMs, type ExplainedWait, type WaitKind } from '../holds/explained-wait.ts';
 import { nextForCancelled, waysOutOf } from './ways-out.ts';
 import { explainTicket } from '../state/breakfix.ts';
-import { windowWaits } from './window-status.ts';
 import { isReplaceableBeside } from '../plan/beside-blocked.ts';
 import { isStepRunning } from '../state/plan-parts.ts';
+import { explainHolds } from '../holds/holds.ts';
+import { explainRecorded } from '../holds/hold.ts';
 
 /**
  * How long failing preflight checks may delay a control-plane change before users are notified. MachineDeployments use
@@ -42,6 +41,14 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
   if (state.movedOn !== undefined) return [movedOnWait(state.identity.name, state.movedOn)];
   // Without a majority, little else helps until the control planes are remediated.
   const [held, isFirst] = [heldRemediations(state, now), isMajorityLost(seen)];
+  const waysOut = (operation: Operation) => (operation.phase === 'Blocked' ? waysOutOf : nextForCancelled)(state, operation);
+  const controlPlane = describeOwner(ownerOfControlPlane(state.desired));
+  // If etcd has lost its quorum, that already explains why the control plane waits.
+  const holds = [
+    ...explainRecorded(state, undefined, (wait, owner) => explainOther(seen, wait, owner, now)),
+    ...explainHolds(state, waysOut),
+  ].filter(({ subject }) => !isFirst || subject !== controlPlane);
+  const ofKind = (kind: WaitKind) => holds.filter((wait) => wait.kind === kind);
   return [
     ...quorumWaits(seen, now),
     ...(isFirst ? held : []),
@@ -51,12 +58,14 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
     ...failureWaits(state),
     ...(isFirst ? [] : held),
     ...driftWaits(state),
-    ...(state.holdUps ?? []).flatMap((holdUp) => holdUpWaits(seen, holdUp, now)),
-    ...windowWaits(state),
+    ...ofKind('HeldUp'),
+    ...(['data', 'hook', 'check'] as const).flatMap((type) =>
+      explainRecorded(state, type, (wait, owner) => explainHeld(state, wait, owner)),
+    ),
     ...patchWaits(state),
     ...waitsBehindBlocked(state),
     ...breakfixWaits(state),
-    ...cancelledWaits(state),
+    ...ofKind('Cancelled'),
   ];
 }
 
@@ -198,26 +207,9 @@ function driftWaits(state: ClusterState): readonly ExplainedWait[] {
   return [{ kind: 'RepairHeld', subject: describeOwner(owner), what: 'the correction of drift', reasons, person: true, next }];
 }
 
-function holdUpWaits(seen: Seen, holdUp: DatedWait, now: number): readonly ExplainedWait[] {
-  const { state } = seen;
-  const { subject, role, reasons, since } = holdUp;
-  if (causeOf(holdUp, 'window') !== undefined) return [];
-  const isControlPlane = role !== 'worker' && subject === state.desired.controlPlane.name;
-  // If etcd has lost its quorum, that is reported separately and already explains why the control plane waits.
-  if (isControlPlane && isMajorityLost(seen)) return [];
-  const owner: Owner = { role: isControlPlane ? 'control-plane' : 'worker', name: subject };
-  const wait = { kind: 'HeldUp', subject: describeOwner(owner), what: `a change of ${describeOwner(owner)}`, since } as const;
-  const gate = causeOf(holdUp, 'gate')?.gate;
-  if (gate !== undefined && needsApproval(state, gate)) {
-    const next = [`slipway approve cluster/${state.identity.name} --gate ${gate} --reason TEXT`];
-    return [{ ...wait, reasons: [`it needs a person's approval: ${gate}`], person: true, next, tellAt: since }];
-  }
-  if (heldMachines(holdUp).length > 0) return [{ ...wait, ...explainHeld(state, holdUp, owner) }];
-  if (pauseOf(state, owner) !== undefined) {
-    return [{ ...wait, reasons, person: true, next: [`slipway rollout resume ${describeOwner(owner)}   (resumes it)`] }];
-  }
-  // The cancelled operation has a wait of its own.
-  if (holdUp.recheck !== true && (cancelOf(state, owner) ?? cancelOf(state, owner, 'surplus')) !== undefined) return [];
+/** Explains a wait that no hold has caused, such as one for a failing preflight check. */
+function explainOther(seen: Seen, { reasons, since }: DatedWait, { role }: Owner, now: number): Pick<ExplainedWait, 'next' | 'tellAt'> {
+  const [{ state }, isControlPlane] = [seen, role === 'control-plane'];
   const lost = isControlPlane ? nextForLost(seen, now).map(({ command }) => command) : [];
   const named = state.machines.find(({ name }) => reasons.some((reason) => reason.includes(name)));
   const general =
@@ -225,7 +217,7 @@ function holdUpWaits(seen: Seen, holdUp: DatedWait, now: number): readonly Expla
       ? [`slipway get machines --cluster ${state.identity.name}   (shows each Machine's phase)`]
       : lookAtApiServer(seen);
   const look = named === undefined ? general : [`slipway describe machine ${named.name}   (shows its conditions)`];
-  return [{ ...wait, reasons, next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) }];
+  return { next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) };
 }
 
 /** Returns the wait of a patch that lets another operation finish before it updates the next host. */
@@ -272,21 +264,3 @@ const endings = {
   return: 'it is healthy: it returns to service',
   retire: 'it is not worth fixing: it is removed completely',
 } as const;
-
-/**
- * Returns a wait for each cancelled operation whose change the specification still asks for. No automatic operation changes the affected
- * control plane or MachineDeployments until a person resumes or reverts the change.
- */
-function cancelledWaits(state: ClusterState): readonly ExplainedWait[] {
-  return state.operations
-    .filter((operation) => operation.phase === 'Cancelled' && isUnfinished(operation))
-    .map((operation) => {
-      const { id, cancelled, endedAt } = operation;
-      const { actor = automatic, reason, at = endedAt } = cancelled ?? {};
-      const reasons = [
-        `${actor} cancelled it${reason === undefined ? '' : ` (${reason})`}; the specification still asks for the rest of the change`,
-      ];
-      const next = nextForCancelled(state, operation);
-      return { kind: 'Cancelled', subject: id, what: `operation ${id}`, reasons, person: true, ...defined({ since: at }), next };
-    });
-}

@@ -2,13 +2,13 @@ import type { DrainRule } from '../../api/drain-rule.ts';
 import { defined } from '../../api/defined.ts';
 import type { DeletionPolicy } from '../../api/desired-cluster.ts';
 import { drainRulesOf } from '../drain/drain-rules.ts';
-import { addonImageSources } from '../rollout/control-plane-rollout.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { deletionPolicy } from '../state/deletion-policy.ts';
-import { type Machine, isStaying } from '../state/machine.ts';
+import { type Machine, isStaying, joinedControlPlanes } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import { isReused } from '../state/recovery.ts';
 import type { Step } from '../state/step.ts';
+import { areAddonsBehind } from '../rollout/rollout-turn.ts';
 
 export type MachineInput = { /** Name of the Machine that the step works on. */ readonly machine: string };
 
@@ -49,4 +49,17 @@ export function drainInput(state: ClusterState, planned: PlannedStep): DrainInpu
   if (machine === undefined) return undefined;
   const drainRules = state.desired.drainRules && drainRulesOf(state, machine);
   return { machine: machine.name, limits: deletionPolicy(state, machine), ...defined({ drainRules }) };
+}
+
+/**
+ * Returns the control-plane Machines from which a new Machine copies the kube-proxy and CoreDNS images. Once the add-ons are upgraded, only
+ * Machines with a different Kubernetes version are listed.
+ */
+export function addonImageSources(state: ClusterState, machine: string | undefined): readonly string[] {
+  const own = state.machines.find(({ name }) => name === machine);
+  if (own === undefined || own.phase === 'Running') return [];
+  const areOutdated = areAddonsBehind(state);
+  return joinedControlPlanes(state.machines)
+    .filter(({ name, version }) => name !== own.name && (areOutdated || version !== own.version))
+    .map(({ name }) => name);
 }

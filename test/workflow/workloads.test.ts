@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { DrainRule } from '../../api/drain-rule.ts';
-import type { PlanFacts } from '../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../domain/holds/facts.ts';
 import { factsRequest } from '../../workflows/contracts/facts-request.ts';
 import { namesOf, operationOf, poolOf } from './cluster-fixture.ts';
 import { applyObjects, simulatedDesired } from './simulated-world.ts';

@@ -3,7 +3,7 @@ import type { createPlanActivities } from '../../activities/watch/plan-activitie
 import { blockOperation, bump, withOperation } from '../../domain/state/update-state.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { describePause, pauseThatHolds } from '../../domain/state/pause-cluster.ts';
-import type { PlanFacts } from '../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../domain/holds/facts.ts';
 import { joinPlans, type ClusterStepPlan } from '../../domain/plan/plan-steps.ts';
 import { projectSteps } from '../../domain/plan/project-steps.ts';
 import { followPlan, planChanged, compareOrders, orderOf } from '../../domain/plan/agreed-plan.ts';

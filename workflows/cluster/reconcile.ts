@@ -4,7 +4,8 @@ import { withinRoom } from '../../domain/plan/begin-at-once.ts';
 import { concludeOperations } from '../../domain/plan/conclude-operation.ts';
 import { forgetQuorumLost } from '../../domain/health/record-health.ts';
 import { recordHoldUps, withWaits } from '../../domain/plan/hold-ups.ts';
-import { type PlanFacts, withNewMachines } from '../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../domain/holds/facts.ts';
+import { withNewMachines } from '../../domain/plan/plan-facts.ts';
 import { joinPlans, type ClusterStepPlan, planSteps } from '../../domain/plan/plan-steps.ts';
 import type { StepPlan } from '../../domain/plan/step-plan.ts';
 import { plannedOperations } from '../../domain/state/operations-of.ts';
@@ -25,12 +26,12 @@ import { cancelSteps } from './interrupted-steps.ts';
 import { type SkipSignaller, startSteps } from './start-steps.ts';
 import { sendNewNotices } from './tell-people.ts';
 import type { Failures } from './failures.ts';
-import { proxyActivities } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import { recordEtcdVersions } from '../../domain/rollout/etcd-versions.ts';
 import { recordUpgradeWays } from '../../domain/rollout/upgrade-way.ts';
 import { chore } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
+import { proxyActivities } from '@temporalio/workflow';
 
 const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...chore, summary: 'observe the cluster' });
 

@@ -2,12 +2,12 @@ import { ActivityFailure, ApplicationFailure, isCancellation } from '@temporalio
 import {
   decideAfterFailure,
   machineDownError,
-  patienceMs,
   pauseAfterInterruption,
   sshErrors,
   type MachineFound,
   type Patience,
 } from '../../domain/progress/outlast-failure.ts';
+import { patienceMs } from '../../domain/holds/explained-wait.ts';
 import { interruptions } from '../../domain/state/own-failures.ts';
 import { toEvidence, watchedPart } from '../details/evidence.ts';
 import type { onHost } from '../contracts/host-activities.ts';

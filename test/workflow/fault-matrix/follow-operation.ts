@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type WorkflowHandle, ServiceError, WorkflowUpdateFailedError } from '@temporalio/client';
 import { APPROVAL_GATES } from '../../../api/approval-gates.ts';
-import { waitingAt } from '../../../domain/rollout/hold-rollout.ts';
+import { waitingAt } from '../../../domain/holds/by-person.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { isOpen, type Operation } from '../../../domain/state/operation.ts';
 import type { Owner } from '../../../domain/state/owner.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { runningSteps } from '../../../domain/state/plan-parts.ts';
-import { patienceMs } from '../../../domain/status/waiting.ts';
+import { patienceMs } from '../../../domain/holds/explained-wait.ts';
 import { findWaits } from '../../../domain/status/waits.ts';
 import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { stepQuery } from '../../../workflows/contracts/messages.ts';

@@ -4,7 +4,7 @@ import { resultOf } from '../../../../domain/commands/command.ts';
 import { journalOf } from '../../../../domain/journal/journal.ts';
 import { recordHoldUps } from '../../../../domain/plan/hold-ups.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
-import { waitingAt, needsApproval } from '../../../../domain/rollout/hold-rollout.ts';
+import { waitingAt, needsApproval } from '../../../../domain/holds/by-person.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { withPools } from '../rollout/support/desired-changes.ts';
 import { asking, rollTo, wholeCluster, withVersion } from '../rollout/support/rolling.ts';

@@ -5,7 +5,8 @@ import { correctDrift } from '../../../../domain/commands/correct-drift.ts';
 import { beginScheduledPatch } from '../../../../domain/commands/patch.ts';
 import { beginRemediations } from '../../../../domain/commands/remediate.ts';
 import { currentNotices } from '../../../../domain/notices/decide-notices.ts';
-import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../../../domain/holds/facts.ts';
+import { mapObserved } from '../../../../domain/state/observation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
@@ -20,7 +21,6 @@ import { pass as onePass } from '../support/lifecycle.ts';
 import { tryCommand } from '../support/try-command.ts';
 import { applying, actor } from '../support/commands.ts';
 import { starts, withMember, endSteps } from '../support/steps.ts';
-import { mapObserved } from '../../../../domain/state/observation.ts';
 import { withControlPlane } from '../rollout/support/desired-changes.ts';
 
 const id = 'demo-patch-2';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { forgetJournaled, journalOf } from '../../../../domain/journal/journal.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { pauseReasons } from '../../../../domain/rollout/hold-rollout.ts';
+import { pauseReasons } from '../../../../domain/state/pause-cluster.ts';
 import { pauseRollout } from '../../../../domain/commands/pause-rollout.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted, now } from '../support/clusters.ts';

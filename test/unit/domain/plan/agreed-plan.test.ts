@@ -4,7 +4,8 @@ import { currentOperation, type ClusterState } from '../../../../domain/state/cl
 import { agreedOnResume } from '../../../../domain/commands/apply.ts';
 import { changeDesired } from '../../../../domain/commands/change-cluster.ts';
 import type { Observed } from '../../../../domain/state/observation.ts';
-import { nothingObserved, type PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../../../domain/holds/facts.ts';
+import { nothingObserved } from '../../../../domain/plan/plan-facts.ts';
 import { projectFacts } from '../../../../domain/plan/project-facts.ts';
 import { planChanged, compareOrders, describeAgreed, orderOf } from '../../../../domain/plan/agreed-plan.ts';
 import { wantedPublished } from '../../../../domain/rollout/published.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { findDrift } from '../../../../domain/plan/find-drift.ts';
 import { findNodeDrift } from '../../../../domain/node/node-drift.ts';
-import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../../../domain/holds/facts.ts';
 import { clusterWith, machine, now } from '../support/clusters.ts';
 import { withPools } from '../rollout/support/desired-changes.ts';
 

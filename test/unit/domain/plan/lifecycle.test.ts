@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../../../domain/holds/facts.ts';
 import { createMachines } from '../../../../domain/plan/lifecycle.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts';

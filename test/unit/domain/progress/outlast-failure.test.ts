@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { decideAfterFailure, passingErrors, patienceMs } from '../../../../domain/progress/outlast-failure.ts';
+import { decideAfterFailure, passingErrors, outlastMs } from '../../../../domain/progress/outlast-failure.ts';
 
 const minute = 60_000;
 const failure = { error: 'ApiUnreachableError', patience: 'full', times: 1, failingForMs: 0 } as const;
@@ -35,5 +35,5 @@ test.each(passingErrors)('a step retries after %s for more than five minutes bef
     at += next.afterMs;
   }
   expect(at).toBeGreaterThan(5 * minute);
-  expect(at).toBeLessThan(patienceMs + minute);
+  expect(at).toBeLessThan(outlastMs + minute);
 });

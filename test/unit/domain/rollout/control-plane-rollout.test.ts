@@ -4,25 +4,27 @@ import { planInPlace } from '../../../../domain/plan/plan-in-place.ts';
 import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Machine } from '../../../../domain/state/machine.ts';
-import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../../../domain/holds/facts.ts';
+import { mapObserved } from '../../../../domain/state/observation.ts';
 import type { Step } from '../../../../domain/state/step.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { nameMissingMachines } from '../../../../domain/plan/name-machines.ts';
+import { addonImageSources } from '../../../../domain/steps/machine-inputs.ts';
 import {
-  addonImageSources,
   controlPlaneRollout,
   planBackup,
   planSurge,
   planUpgradeAddons,
   planUploadConfig,
   targetReplicas,
-} from '../../../../domain/rollout/control-plane-rollout.ts';
+} from '../../../../domain/plan/control-plane-rollout.ts';
 import { etcdToBeSeen, recordEtcdVersions, refusedReasons } from '../../../../domain/rollout/etcd-versions.ts';
-import { pauseReasons, needsApproval } from '../../../../domain/rollout/hold-rollout.ts';
+import { pauseReasons } from '../../../../domain/state/pause-cluster.ts';
+import { needsApproval } from '../../../../domain/holds/by-person.ts';
 import { publishedBefore, recordPublished, wantedPublished } from '../../../../domain/rollout/published.ts';
 import { outdatedControlPlanes, outdatedWorkers, turnReasons } from '../../../../domain/rollout/rollout-turn.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
-import { withheldMachines } from '../../../../domain/rollout/withheld-machines.ts';
+import { withheldMachines } from '../../../../domain/plan/withheld-machines.ts';
 import { countingUids, withMachine, without, machine as sampleMachine, step } from '../support/clusters.ts';
 import { newestOperation } from '../support/newest-operation.ts';
 import { happen, runningSteps, settle, type Happening, type Look } from './support/happenings.ts';
@@ -30,7 +32,6 @@ import { want, controlPlane, image, newer, older, pool, upgraded, wanted, withCo
 import { factsOf, worldOf, type World } from './support/world.ts';
 import { asking } from './support/rolling.ts';
 import { withMember, starts, endSteps } from '../support/steps.ts';
-import { mapObserved } from '../../../../domain/state/observation.ts';
 
 const surge0 = { rollout: { maxSurge: 0 } } as const;
 

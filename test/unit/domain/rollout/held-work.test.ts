@@ -3,7 +3,7 @@ import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { cancel } from '../../../../domain/commands/cancel.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import { warnOfContinuedCancels } from '../../../../domain/rollout/continued-cancels.ts';
-import { templateWhileHeld } from '../../../../domain/rollout/control-plane-rollout.ts';
+import { templateWhileHeld } from '../../../../domain/plan/control-plane-rollout.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { accepted, firstPool, now, withMachine } from '../support/clusters.ts';
@@ -12,7 +12,7 @@ import { settle } from '../support/lifecycle.ts';
 import { image, newer, older, withControlPlane, withPools } from './support/desired-changes.ts';
 import { asking, controlPlaneOwner, poolOwner, wholeCluster, withVersion } from './support/rolling.ts';
 import { recordWindows } from '../../../../domain/plan/decide-windows.ts';
-import { withheldMachines } from '../../../../domain/rollout/withheld-machines.ts';
+import { withheldMachines } from '../../../../domain/plan/withheld-machines.ts';
 
 const whole = wholeCluster(1, 2, older);
 const applied = (desired: DesiredCluster, state = whole): ClusterState => accepted(applying(state, desired));

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { clusterConditions } from '../../../../domain/status/cluster-conditions.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { unknownObservation, type ClusterObservation } from '../../../../domain/state/observation.ts';
-import { rolloutStatus, type OwnerRollout } from '../../../../domain/rollout/rollout-status.ts';
+import { rolloutStatus, type OwnerRollout } from '../../../../domain/status/rollout-status.ts';
 import { recordHoldUps } from '../../../../domain/plan/hold-ups.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';

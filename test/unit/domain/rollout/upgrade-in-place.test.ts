@@ -5,7 +5,7 @@ import { resume } from '../../../../domain/commands/resume.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { versionsOnTheWay } from '../../../../domain/plan/project-step.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
-import { findHold } from '../../../../domain/remediation/find-hold.ts';
+import { findRemediationWait } from '../../../../domain/remediation/remediation-wait.ts';
 import { recordEtcdVersions } from '../../../../domain/rollout/etcd-versions.ts';
 import { certificatesDueAt } from '../../../../domain/rollout/outdated.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
@@ -271,13 +271,15 @@ describe('during an upgrade in place of a control plane, remediation', () => {
     ['is held back for a Machine whose upgrade has stopped halfway', halfway, 0, false, 'has stopped halfway'],
     ['is allowed for a Machine whose upgrade has stopped halfway if a user requests it', halfway, 0, true, 'is not held'],
   ])("during a control plane's in-place upgrade, remediation %s", (_what, state, index, asked, reason) => {
-    const holds = state.machines.map((machine) => findHold(state, { machine, signal: 'NodeNotReady', rung: 'restart', asked }, later));
+    const holds = state.machines.map((machine) =>
+      findRemediationWait(state, { machine, signal: 'NodeNotReady', rung: 'restart', asked }, later),
+    );
     expect(holds[index]?.reasons.join() ?? 'is not held').toContain(reason);
   });
 
   test('starts the Machine that is being upgraded if it has lost power', () => {
     const holds = marked(running).map((machine) =>
-      findHold(running, { machine, signal: 'MachineStopped', rung: 'restart', asked: false }, later),
+      findRemediationWait(running, { machine, signal: 'MachineStopped', rung: 'restart', asked: false }, later),
     );
     expect(holds).toEqual([undefined]);
   });

@@ -47,7 +47,15 @@ const gated = (() => {
 const pausedRollout = {
   ...upgrading,
   rollouts: { paused: [{ owner: poolOwner.name, role: poolOwner.role, actor: 'ada@laptop', at: now }] },
-  holdUps: [{ subject: poolOwner.name, role: poolOwner.role, reasons: ['its rollout is paused by ada@laptop'], since: now }],
+  holdUps: [
+    {
+      subject: poolOwner.name,
+      role: poolOwner.role,
+      cause: { type: 'pause' },
+      reasons: ['its rollout is paused by ada@laptop'],
+      since: now,
+    },
+  ],
 };
 const memberSilent = {
   subject: controlPlaneOwner.name,

@@ -10,7 +10,7 @@ import { isOpen, type OnFailure } from '../../../../domain/state/operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import type { StepPlan } from '../../../../domain/plan/step-plan.ts';
 import type { Step, StepOutcome } from '../../../../domain/state/step.ts';
-import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../../../domain/holds/facts.ts';
 import { placement } from './clusters.ts';
 
 /** An event in a simulated cluster workflow. `pick` is the index of the affected running step, and wraps around. */

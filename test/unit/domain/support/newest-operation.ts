@@ -1,5 +1,5 @@
 import { followPlan, type PlanFollowed } from '../../../../domain/plan/agreed-plan.ts';
-import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../../../domain/holds/facts.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Evidence } from '../../../../domain/state/evidence.ts';

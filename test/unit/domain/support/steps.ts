@@ -8,9 +8,9 @@ import { now } from './clusters.ts';
 import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { runningSteps } from '../../../../domain/state/plan-parts.ts';
 import { applyReport } from '../../../../domain/progress/apply-report.ts';
-import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
-import type { EtcdMember } from '../../../../domain/quorum/etcd-member.ts';
+import type { PlanFacts } from '../../../../domain/holds/facts.ts';
 import { mapObserved, type ObservedNode } from '../../../../domain/state/observation.ts';
+import type { EtcdMember } from '../../../../domain/quorum/etcd-member.ts';
 
 /** Returns the steps that the planner starts, such as "JoinWorker w-1". */
 export function starts(state: ClusterState, facts = healthyFacts(state.machines)): readonly string[] {

@@ -6,7 +6,7 @@ import { judgeControlPlane } from '../../../../../domain/health/judge-control-pl
 import { recordHealth } from '../../../../../domain/health/record-health.ts';
 import { currentNotices, decideNotices, nextNotice, recordNotices } from '../../../../../domain/notices/decide-notices.ts';
 import { concludeOperations } from '../../../../../domain/plan/conclude-operation.ts';
-import type { PlanFacts } from '../../../../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../../../../domain/holds/facts.ts';
 import { planSteps } from '../../../../../domain/plan/plan-steps.ts';
 import { applyReport } from '../../../../../domain/progress/apply-report.ts';
 import { recordStarted } from '../../../../../domain/progress/record-started.ts';

@@ -1,7 +1,8 @@
 import { expect } from 'vitest';
 import { defined } from '../../../../../api/defined.ts';
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../../../../api/desired-cluster.ts';
-import { nothingObserved, type PlanFacts } from '../../../../../domain/plan/plan-facts.ts';
+import { nothingObserved } from '../../../../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../../../../domain/holds/facts.ts';
 import { projectFacts } from '../../../../../domain/plan/project-facts.ts';
 import { projectSteps } from '../../../../../domain/plan/project-steps.ts';
 import { recordWindows } from '../../../../../domain/plan/decide-windows.ts';

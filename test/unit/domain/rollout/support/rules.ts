@@ -3,7 +3,7 @@ import { findDesired } from '../../../../../domain/state/owner.ts';
 import { hasJoined, isStaying, type Machine } from '../../../../../domain/state/machine.ts';
 import { publishedBefore, wantedPublished } from '../../../../../domain/rollout/published.ts';
 import { outdatedWorkers } from '../../../../../domain/rollout/rollout-turn.ts';
-import { canNoLongerJoin, templateWhileHeld } from '../../../../../domain/rollout/control-plane-rollout.ts';
+import { canNoLongerJoin, templateWhileHeld } from '../../../../../domain/plan/control-plane-rollout.ts';
 import { wantedTemplates } from '../../../../../domain/rollout/wanted-templates.ts';
 import { resolveAmounts } from '../../../../../domain/state/resolve-amount.ts';
 import { includesScope, touchesOwner } from '../../../../../domain/state/scope.ts';

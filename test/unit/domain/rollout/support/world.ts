@@ -6,13 +6,13 @@ import type { ClusterState } from '../../../../../domain/state/cluster-state.ts'
 import { hasJoined, type Machine } from '../../../../../domain/state/machine.ts';
 import { nameMissingMachines } from '../../../../../domain/plan/name-machines.ts';
 import { replicasToName } from '../../../../../domain/plan/beside-blocked.ts';
-import type { PlanFacts } from '../../../../../domain/plan/plan-facts.ts';
+import type { PlanFacts } from '../../../../../domain/holds/facts.ts';
+import type { ObservedNode } from '../../../../../domain/state/observation.ts';
 import type { PlannedSurge } from '../../../../../domain/state/plan-parts.ts';
 import { outdatedControlPlanes } from '../../../../../domain/rollout/rollout-turn.ts';
 import { etcdOf } from '../../../../../domain/version/etcd-upgrade.ts';
 import { healthyFacts } from '../../../../healthy-facts.ts';
 import { countingUids, withOperations, placement, now } from '../../support/clusters.ts';
-import type { ObservedNode } from '../../../../../domain/state/observation.ts';
 import { defined } from '../../../../../api/defined.ts';
 
 /**

@@ -1,21 +1,20 @@
 import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { controlPlanesOf, hasJoined, isStaying, joinedControlPlanes, type Machine, mayHaveJoined, isUntouched } from '../state/machine.ts';
+import { controlPlanesOf, hasJoined, isStaying, type Machine, mayHaveJoined, isUntouched } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, runningSteps, type PlannedSurge, type WantedStep } from '../state/plan-parts.ts';
-import type { Wait } from '../state/wait.ts';
-import { windowWait, closedWindow } from '../state/windows.ts';
-import { holdReasons, gateWait, needsApproval } from './hold-rollout.ts';
-import { etcdStuckReasons, etcdToBeSeen } from './etcd-versions.ts';
-import { publishedBefore, wantedPublished } from './published.ts';
-import { outdatedControlPlanes, type Outdated } from './rollout-turn.ts';
-import { nextVersion, wantedTemplates } from './wanted-templates.ts';
-import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
-import { controlPlaneTemplate, type MachineTemplate } from './machine-template.ts';
+import { type Wait, isPostponed } from '../state/wait.ts';
+import { etcdStuckReasons, etcdToBeSeen } from '../rollout/etcd-versions.ts';
+import { publishedBefore, wantedPublished } from '../rollout/published.ts';
+import { outdatedControlPlanes, type Outdated, areAddonsBehind } from '../rollout/rollout-turn.ts';
+import { nextVersion, wantedTemplates } from '../rollout/wanted-templates.ts';
+import { hostsNotCounted, needsHostCount, planUpgrade } from '../rollout/upgrade-way.ts';
+import { controlPlaneTemplate, type MachineTemplate } from '../rollout/machine-template.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
-import { waysBack } from './point-of-no-return.ts';
-import { describeRehearsal } from './rehearsal.ts';
+import { waysBack } from '../rollout/point-of-no-return.ts';
+import { describeRehearsal } from '../rollout/rehearsal.ts';
+import { findHold } from '../holds/holds.ts';
 
 /** What the control plane's rollout may replace or upgrade now, or why it cannot continue. */
 export type ControlPlaneRollout = {
@@ -35,9 +34,8 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   if (outdated.size === 0) return { outdated };
   const { name: subject } = state.desired.controlPlane;
   const role = 'control-plane';
-  const gate = gateWait(state, 'control-plane', { role, name: subject });
-  const reasons = [...holdReasons(state, { role, name: subject }), ...(gate?.reasons ?? [])];
-  if (reasons.length > 0) return { outdated: new Map(), heldUp: { ...gate, subject, role, reasons, person: true } };
+  const heldUp = findHold(state, { purpose: 'rollout', owner: { role, name: subject } });
+  if (heldUp?.person === true) return { outdated: new Map(), heldUp };
   const upgrades = controlPlanesOf(state.machines)
     .filter(({ name }) => outdated.has(name))
     .toSorted((a, b) => Number(a.upgrading === undefined) - Number(b.upgrading === undefined))
@@ -46,8 +44,7 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   const fixed = replaced.size === 0 ? undefined : whyIrreplaceable(state.desired, { role });
   const stuck = fixed === undefined ? etcdStuckReasons(state) : [fixed];
   if (stuck.length > 0) return { outdated: new Map(), heldUp: { subject, role, reasons: stuck }, stuck };
-  const window = windowWait(state, { role, name: subject });
-  if (window !== undefined) return { outdated: new Map(), heldUp: window };
+  if (heldUp !== undefined) return { outdated: new Map(), heldUp };
   const unseen = [
     ...etcdToBeSeen(state).map(
       ({ name }) => `the etcd version of ${name} is unknown, and must be checked before a member with a newer etcd joins`,
@@ -68,9 +65,7 @@ export function templateWhileHeld(state: ClusterState): MachineTemplate | undefi
   const all = controlPlanesOf(machines);
   const [first, ...others] = all.some(isStaying) ? all.filter(isStaying) : all;
   if (first === undefined || !isOlder(first.version, desired.controlPlane.version)) return undefined;
-  const owner = ownerOfControlPlane(desired);
-  const isHeld = holdReasons(state, owner).length > 0 || needsApproval(state, 'control-plane') || closedWindow(state, owner) !== undefined;
-  if (!isHeld) return undefined;
+  if (!isPostponed(findHold(state, { purpose: 'rollout', owner: ownerOfControlPlane(desired), beginsMachine: true }))) return undefined;
   const template = controlPlaneTemplate(desired.controlPlane, first.version);
   const isUploaded =
     published?.config !== wantedPublished(desired, template).config ||
@@ -148,25 +143,6 @@ export function planUpgradeAddons(state: ClusterState): WantedStep | undefined {
     brings: wanted.addons,
     reasons: ['every control-plane Machine runs the new version'],
   };
-}
-
-/** True if all control-plane Machines are up to date, but kube-proxy and CoreDNS have not been upgraded yet. */
-function areAddonsBehind(state: ClusterState): boolean {
-  if (state.published === undefined || outdatedControlPlanes(state).size > 0) return false;
-  return state.published.addons !== wantedPublished(state.desired, wantedTemplates(state).controlPlane).addons;
-}
-
-/**
- * Returns the control-plane Machines from which a new Machine copies the kube-proxy and CoreDNS images. Once the add-ons are upgraded, only
- * Machines with a different Kubernetes version are listed.
- */
-export function addonImageSources(state: ClusterState, machine: string | undefined): readonly string[] {
-  const own = state.machines.find(({ name }) => name === machine);
-  if (own === undefined || own.phase === 'Running') return [];
-  const areOutdated = areAddonsBehind(state);
-  return joinedControlPlanes(state.machines)
-    .filter(({ name, version }) => name !== own.name && (areOutdated || version !== own.version))
-    .map(({ name }) => name);
 }
 
 /**

@@ -6,13 +6,13 @@ import type { Observed, ObservedNode } from '../state/observation.ts';
 import { isOpen } from '../state/operation.ts';
 import { kindOf, machinesOf, type OwnerKind, type Owner } from '../state/owner.ts';
 import { concerns } from '../state/wait.ts';
-import { holdReasons } from './hold-rollout.ts';
-import { isLoginOutdated, noDetector, publishedBefore, wantedPublished, noEgress } from './published.ts';
+import { isLoginOutdated, noDetector, publishedBefore, wantedPublished, noEgress } from '../rollout/published.ts';
 import { isAvailable } from '../scale/view-worker.ts';
-import { addonsFirst, behindTemplate, turnReasons } from './rollout-turn.ts';
+import { addonsFirst, behindTemplate, turnReasons } from '../rollout/rollout-turn.ts';
 import { describePause } from '../state/pause-cluster.ts';
-import { listImageUpdates } from './host-images.ts';
-import { replacedPools } from './hand-over.ts';
+import { listImageUpdates } from '../rollout/host-images.ts';
+import { replacedPools } from '../plan/hand-over.ts';
+import { findAllHolds } from '../holds/holds.ts';
 
 /** Progress of one owner's rollout. */
 export type OwnerRollout = {
@@ -67,7 +67,9 @@ function ownerRollout(state: ClusterState, wanted: Wanted, nodes: Observed<reado
   const canary = outdated.size > 0 && !available.some((machine) => fresh.includes(machine)) ? fresh[0]?.name : undefined;
   const complete = nodes.known && [machines, fresh, available].every(({ length }) => length === replicas);
   const waitsFor = [
-    ...(outdated.size > 0 ? holdReasons(state, owner) : []),
+    ...(outdated.size > 0
+      ? findAllHolds(state, { purpose: 'rollout', owner }).flatMap(({ person, reasons }) => (person ? reasons : []))
+      : []),
     ...(state.holdUps ?? []).filter((each) => concerns(each, owner)).flatMap(({ reasons }) => reasons),
     ...(outdated.size > 0 && pool !== undefined ? poolReasons(state, pool) : []),
     ...(nodes.known

@@ -3,7 +3,8 @@ import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import { describeOwner, roleOf, type Owner } from '../state/owner.ts';
 import { concerns } from '../state/wait.ts';
-import { pauseOf, pauseReasons, waitingAt } from './hold-rollout.ts';
+import { pauseOf, pauseReasons } from '../state/pause-cluster.ts';
+import { waitingAt } from '../holds/by-person.ts';
 import type { OwnerRollout } from './rollout-status.ts';
 
 /**

@@ -5,7 +5,7 @@ import type { Operation } from '../state/operation.ts';
 import { controlPlaneRollout } from './control-plane-rollout.ts';
 import { poolHeldUp, surgeWhileHeld } from './plan-pool.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
-import { outdatedWorkers } from './rollout-turn.ts';
+import { outdatedWorkers } from '../rollout/rollout-turn.ts';
 
 /** A Machine in one of these phases without a running step has failed to join. */
 const failed: readonly MachinePhase[] = ['Bootstrapping', 'Joined'];

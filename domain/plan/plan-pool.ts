@@ -10,7 +10,7 @@ import { runningSteps, type LanePlan, type WantedStep } from '../state/plan-part
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isAvailable, viewWorker } from '../scale/view-worker.ts';
 import type { Wait } from '../state/wait.ts';
-import { closedWindow, windowWait, restsUntilWindow } from '../state/windows.ts';
+import { restsUntilWindow } from '../state/windows.ts';
 import {
   toRemoval,
   decideWorkerRollout,
@@ -19,11 +19,11 @@ import {
   type PoolRollout,
   type PoolGoal,
   type PoolRemoval,
-} from './decide-worker-rollout.ts';
-import { holdReasons, gateWait } from './hold-rollout.ts';
+} from '../rollout/decide-worker-rollout.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
-import { laterReasons, turnReasons, type Outdated, outdatedWorkers } from './rollout-turn.ts';
-import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
+import { laterReasons, turnReasons, type Outdated, outdatedWorkers } from '../rollout/rollout-turn.ts';
+import { hostsNotCounted, needsHostCount, planUpgrade } from '../rollout/upgrade-way.ts';
+import { findHold } from '../holds/holds.ts';
 
 type Pool = {
   readonly operation: Operation;
@@ -46,10 +46,7 @@ export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeploy
   const subject = deployment.name;
   const turn = turnReasons(state, deployment);
   if (turn.length > 0) return { subject, role: 'worker', reasons: turn, cause: { type: 'turn' } };
-  const paused = holdReasons(state, { role: 'worker', name: subject });
-  return paused.length === 0
-    ? windowWait(state, { role: 'worker', name: subject })
-    : { subject, role: 'worker', reasons: paused, person: true };
+  return findHold(state, { purpose: 'rollout', owner: { role: 'worker', name: subject } });
 }
 
 /** Returns how many surge Machines a pool keeps while its rollout is held: those that it has begun with, unless it rests until a window. */
@@ -77,14 +74,14 @@ export function planPool(state: ClusterState, pool: Pool): LanePlan & { readonly
   const pace = upgrades.some(({ kind }) => kind === 'ConfigureMachine') ? { maxUnavailable: 1 } : rollout;
   const amounts = resolveAmounts(replicas, upgrades.length === 0 ? rollout : { ...pace, maxSurge: 0 });
   const isProven = machines.some(({ outdated, available }) => !outdated && available);
-  const gate = isProven ? gateWait(state, 'after-canary', { role: 'worker', name: owner }) : undefined;
+  const held = findHold(state, { purpose: 'rollout', owner: { role: 'worker', name: owner }, isPastCanary: isProven, beginsMachine: true });
   const goal: PoolGoal = { replicas, deletePolicy, leaving: pool.leaving, ...amounts };
-  if (gate !== undefined) return { start: [], remove: removeWhileHeld(machines, goal), waiting: [gate] };
+  if (held?.person === true) return { start: [], remove: removeWhileHeld(machines, goal), waiting: [held] };
   const wanted = decideWorkerRollout(machines, goal);
-  const decision = closedWindow(state, { role: 'worker', name: owner }) === undefined ? wanted : finishBegun(wanted, machines, goal);
+  const decision = held === undefined ? wanted : finishBegun(wanted, machines, goal);
   if (upgrades.length > 0) return upgradeInPlace(state, pool, { machines, upgrades, decision });
   // The progress deadline does not apply while all that is left waits for a person.
-  const hasDeadline = !isProven || machines.some(({ outdated, held }) => outdated && held !== true);
+  const hasDeadline = !isProven || machines.some((each) => each.outdated && each.held !== true);
   if (decision.action === 'wait') return { start: [], remove: [], ...waitFor(state, pool, decision.reasons, hasDeadline) };
   const surge =
     decision.create === 0

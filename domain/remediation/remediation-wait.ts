@@ -15,7 +15,7 @@ import { isStepRunning } from '../state/plan-parts.ts';
 type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly rung: RemediationAction; readonly asked: boolean };
 
 /** The wait of an unhealthy Machine, which is its subject. `waitsFor` names no command, because `findWaits` lists those that work. */
-export type Hold = Omit<Wait, 'subject'> & Required<Pick<Wait, 'waitsFor'>>;
+export type RemediationWait = Omit<Wait, 'subject'> & Required<Pick<Wait, 'waitsFor'>>;
 
 /**
  * Maximum number of successive replacements before a person has to decide. If that many new Machines fail, the cause is
@@ -24,7 +24,7 @@ export type Hold = Omit<Wait, 'subject'> & Required<Pick<Wait, 'waitsFor'>>;
 const usualRetries = 3;
 
 /** Returns why the remediation of a Machine has to wait. Undefined: it may start. */
-export function findHold(state: ClusterState, wanted: Wanted, now: number): Hold | undefined {
+export function findRemediationWait(state: ClusterState, wanted: Wanted, now: number): RemediationWait | undefined {
   const { asked } = wanted;
   if (isStart(wanted)) return asked ? undefined : forMaxInFlight(state, wanted);
   const forStep = forUpgrade(state, wanted) ?? forMaintenance(state);
@@ -57,7 +57,7 @@ function isStart({ signal, rung }: Wanted): boolean {
  * Delays remediation while a Machine is being patched or upgraded in place, because its services restart then. Other running control-plane
  * Machines are not restarted meanwhile either, because etcd needs their votes.
  */
-function forUpgrade(state: ClusterState, { machine, asked, signal }: Wanted): Hold | undefined {
+function forUpgrade(state: ClusterState, { machine, asked, signal }: Wanted): RemediationWait | undefined {
   // Lets the replacement begin, which cancels the PatchMachine step. That step would otherwise wait for the missing Node or host.
   if (isBeingPatched(state, machine) && (isGone(signal) || signal === 'NodeGone')) return undefined;
   const isNeeded = machine.role === 'control-plane' && !isGone(signal);
@@ -77,13 +77,13 @@ function forUpgrade(state: ClusterState, { machine, asked, signal }: Wanted): Ho
 }
 
 /** Delays remediation during a maintenance, which may cure the fault and restarts services itself. */
-function forMaintenance(state: ClusterState): Hold | undefined {
+function forMaintenance(state: ClusterState): RemediationWait | undefined {
   const operation = runningMaintenanceStep(state)?.operation;
   if (operation === undefined) return undefined;
   return { reasons: [`operation ${operation} is under way`], waitsFor: `operation ${operation} to end` };
 }
 
-function forQuorum({ health, identity }: ClusterState): Hold | undefined {
+function forQuorum({ health, identity }: ClusterState): RemediationWait | undefined {
   if (health?.quorumLost === undefined) return undefined;
   const recover = `slipway recover cluster/${identity.name}`;
   return {
@@ -93,7 +93,7 @@ function forQuorum({ health, identity }: ClusterState): Hold | undefined {
   };
 }
 
-function forAddress({ desired }: ClusterState, { machine, rung }: Wanted): Hold | undefined {
+function forAddress({ desired }: ClusterState, { machine, rung }: Wanted): RemediationWait | undefined {
   const why = rung === 'restart' ? undefined : whyIrreplaceable(desired, machine);
   return why === undefined ? undefined : { reasons: [why], waitsFor: 'a person to fix the machine', person: true };
 }
@@ -102,7 +102,7 @@ function forAddress({ desired }: ClusterState, { machine, rung }: Wanted): Hold 
  * Remediates control-plane Machines one at a time. The next remediation waits until the previous replacement is an etcd voter, because etcd
  * needs all remaining members until then.
  */
-function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted): Hold | undefined {
+function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted): RemediationWait | undefined {
   // The remediation of a dead control plane does not wait for other joins, because no etcd member can join until the dead one is removed.
   const isDown = isGone(signal) || (rung !== 'restart' && (signal === 'MachineStopped' || signal === 'APIServerDown'));
   if (machine.role !== 'control-plane' || isDown) return undefined;
@@ -126,7 +126,7 @@ function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted)
   };
 }
 
-function forInstallation({ health }: ClusterState, { machine }: Wanted): Hold | undefined {
+function forInstallation({ health }: ClusterState, { machine }: Wanted): RemediationWait | undefined {
   if (health?.common === undefined) return undefined;
   return { reasons: [`${health.common}: ${goAhead(machine)}`], waitsFor: 'most clusters of this installation to be healthy again' };
 }
@@ -136,7 +136,7 @@ function goAhead({ name }: Machine): string {
 }
 
 /** Holds remediations while too many Machines of the owner are unhealthy at once, and for five minutes after that. */
-function forUnhealthy(state: ClusterState, { machine, signal, rung }: Wanted, now: number): Hold | undefined {
+function forUnhealthy(state: ClusterState, { machine, signal, rung }: Wanted, now: number): RemediationWait | undefined {
   const owner = ownerOf(machine);
   // Replacing a Machine that no longer exists loses nothing, so only limits from the manifest apply.
   const limits = limitsFor(state, owner).filter(({ isFromManifest }) => isFromManifest || !isGone(signal));
@@ -155,7 +155,7 @@ function forUnhealthy(state: ClusterState, { machine, signal, rung }: Wanted, no
  * Holds replacements of workers while the health watch cannot read Nodes. More of the pool may be unhealthy then than the limit allows, and
  * a new worker could not join anyway. Control planes are not held, because replacing one may bring the API server back.
  */
-function forUnseen({ health }: ClusterState, { machine, signal, rung }: Wanted): Hold | undefined {
+function forUnseen({ health }: ClusterState, { machine, signal, rung }: Wanted): RemediationWait | undefined {
   if (health?.unseen === undefined || machine.role === 'control-plane' || rung === 'restart' || isGone(signal)) return undefined;
   const owner = describeOwner(ownerOf(machine));
   return {
@@ -177,7 +177,7 @@ function isOutside(limit: UnhealthyLimit, rung: RemediationAction): boolean {
   return unhealthy < limit.allowed.min || unhealthy > limit.allowed.max;
 }
 
-function describeLimit(limit: UnhealthyLimit, { machine, rung }: Pick<Wanted, 'machine' | 'rung'>): Hold {
+function describeLimit(limit: UnhealthyLimit, { machine, rung }: Pick<Wanted, 'machine' | 'rung'>): RemediationWait {
   const { of, count, sick, allowed } = limit;
   const unhealthy = countAgainst(limit, rung);
   const others = unhealthy - sick;
@@ -198,7 +198,7 @@ function describeLimit(limit: UnhealthyLimit, { machine, rung }: Pick<Wanted, 'm
  * Holds remediations according to the pool's `maxInFlight`: the number of remediations at the same time, or 0 for none. Stopped
  * Machines are started together, without this limit.
  */
-function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
+function forMaxInFlight(state: ClusterState, wanted: Wanted): RemediationWait | undefined {
   const { machine } = wanted;
   const owner = ownerOf(machine);
   const { maxInFlight, replicas } = { maxInFlight: undefined, replicas: 0, ...findDesired(state.desired, owner) };
@@ -234,7 +234,7 @@ function remediationsBeside(state: ClusterState, machine: Machine): readonly Rem
 }
 
 /** Delays or stops the replacement of a Machine if several replacements in a row have failed before it. */
-function forRetries(state: ClusterState, { machine, rung }: Wanted, now: number): Hold | undefined {
+function forRetries(state: ClusterState, { machine, rung }: Wanted, now: number): RemediationWait | undefined {
   if (rung === 'restart') return undefined;
   const owner = ownerOf(machine);
   const { maxRetry = usualRetries, retryPeriodSeconds = 0 } =

@@ -3,11 +3,10 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, workersOf, type Machine } from '../state/machine.ts';
 import type { ObservedNode } from '../state/observation.ts';
 import type { Wait } from '../state/wait.ts';
-import { windowWait } from '../state/windows.ts';
-import type { PoolRemoval } from './decide-worker-rollout.ts';
-import { gateWait } from './hold-rollout.ts';
+import type { PoolRemoval } from '../rollout/decide-worker-rollout.ts';
 import { isAvailable } from '../scale/view-worker.ts';
 import type { Owner } from '../state/owner.ts';
+import { findHold } from '../holds/holds.ts';
 
 /**
  * A change that shrinks some pools and grows others, as a rename does, replaces workers. So the shrinking pools hand over: each of their
@@ -54,7 +53,7 @@ export function limitHandOver(
   const { spare, lacking } = countSpare(state, pool, surplusOf);
   const owner = { role: 'worker', name: pool } as const;
   const held =
-    spare > 0 && poolIn(desired, pool) === undefined ? (gateWait(state, 'after-canary', owner) ?? windowWait(state, owner)) : undefined;
+    spare > 0 && poolIn(desired, pool) === undefined ? findHold(state, { purpose: 'rollout', owner, isPastCanary: true }) : undefined;
   const available = new Set(availableIn(pool).map(({ name }) => name));
   const kept = new Set(removals.filter(({ machine }) => available.has(machine)).slice(held === undefined ? Math.max(0, spare) : 0));
   const reasons = [`its workers stay until those of ${lacking.join(', ')} are available`];

@@ -1,0 +1,88 @@
+import { APPROVAL_GATES, type ApprovalGate, approvalGates } from '../../api/approval-gates.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { type HoldRule, explainRecorded, waitOf } from './hold.ts';
+import { type Wait, causeOf } from '../state/wait.ts';
+import { automatic, isUnfinished } from '../state/operation.ts';
+import { cancelOf } from '../state/operations-of.ts';
+import { defined } from '../../api/defined.ts';
+import { describeOwner } from '../state/owner.ts';
+import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
+import { pauseOf, pauseReasons } from '../state/pause-cluster.ts';
+import { rolloutId } from '../rollout/wanted-templates.ts';
+
+export const gate: HoldRule = {
+  wait(state, { owner, isPastCanary = false }) {
+    const name = owner?.role === 'control-plane' ? 'control-plane' : 'after-canary';
+    const isReached = () => (name === 'control-plane' ? outdatedControlPlanes(state).size > 0 : isPastCanary);
+    if (owner === undefined || !needsApproval(state, name) || !isReached()) return undefined;
+    return { ...waitOf(owner, { type: 'gate', gate: name }, describeGate(state, name)), person: true };
+  },
+  explain: (state) =>
+    explainRecorded(state, 'gate', (wait) => {
+      const name = causeOf(wait, 'gate')?.gate;
+      if (name === undefined || !needsApproval(state, name)) return undefined;
+      const next = [`slipway approve cluster/${state.identity.name} --gate ${name} --reason TEXT`];
+      return { reasons: [`it needs a person's approval: ${name}`], person: true, next, tellAt: wait.since };
+    }),
+  predict(state, { steps }) {
+    const ahead = steps.some(({ from }) => from !== undefined) ? APPROVAL_GATES.filter((name) => needsApproval(state, name)) : [];
+    return { gates: ahead.map((name) => `${name} ${describeGate(state, name)}`) };
+  },
+};
+
+/** True if the Cluster lists this approval gate and no user has approved it for the current rollout. */
+export function needsApproval({ desired, rollouts }: ClusterState, gate: ApprovalGate): boolean {
+  if (!approvalGates(desired.metadata).includes(gate)) return false;
+  const rollout = rolloutId(desired);
+  return rollouts?.approvals?.some((approval) => approval.gate === gate && approval.rollout === rollout) !== true;
+}
+
+function describeGate({ identity }: ClusterState, gate: ApprovalGate): string {
+  return `waits for approval: slipway approve cluster/${identity.name} --gate ${gate} --reason …`;
+}
+
+/** Returns the recorded waits of the control planes and MachineDeployments whose rollout needs approval at this gate. */
+export function waitingAt(state: ClusterState, gate: ApprovalGate): readonly Wait[] {
+  return needsApproval(state, gate) ? (state.holdUps ?? []).filter((wait) => causeOf(wait, 'gate')?.gate === gate) : [];
+}
+
+export const pause: HoldRule = {
+  wait(state, { owner }) {
+    const [reason] = owner === undefined ? [] : pauseReasons(state, owner);
+    return owner && reason !== undefined ? { ...waitOf(owner, { type: 'pause' }, reason), person: true } : undefined;
+  },
+  explain: (state) =>
+    explainRecorded(
+      state,
+      'pause',
+      (_wait, owner) => pauseOf(state, owner) && { person: true, next: [`slipway rollout resume ${describeOwner(owner)}   (resumes it)`] },
+    ),
+};
+
+export const cancel: HoldRule = {
+  wait(state, { owner, purpose }) {
+    const id = owner && cancelOf(state, owner, purpose === 'scale' ? 'surplus' : 'rollout')?.id;
+    return owner && id !== undefined
+      ? { ...waitOf(owner, { type: 'cancel' }, `operation ${id} stays cancelled`), person: true }
+      : undefined;
+  },
+  explain: ({ operations }, waysOut) =>
+    operations
+      .filter((operation) => operation.phase === 'Cancelled' && isUnfinished(operation))
+      .map((operation) => {
+        const { id, cancelled, endedAt } = operation;
+        const { actor = automatic, reason, at = endedAt } = cancelled ?? {};
+        const reasons = [
+          `${actor} cancelled it${reason === undefined ? '' : ` (${reason})`}; the specification still asks for the rest of the change`,
+        ];
+        return {
+          kind: 'Cancelled',
+          subject: id,
+          what: `operation ${id}`,
+          reasons,
+          person: true,
+          ...defined({ since: at }),
+          next: waysOut(operation),
+        };
+      }),
+};

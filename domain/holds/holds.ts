@@ -1,0 +1,51 @@
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { ExplainedWait } from './explained-wait.ts';
+import type { Hold, Prediction, Preview, Work } from './hold.ts';
+import type { Wait } from '../state/wait.ts';
+import type { WantedStep } from '../state/plan-parts.ts';
+import { cancel, gate, pause } from './by-person.ts';
+import { maintenanceWindow } from './window.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import { workOf } from '../steps/step-kinds.ts';
+
+const isNewMachine = ({ kind }: WantedStep): boolean => workOf(kind).adds !== undefined;
+
+/** Every reason to hold work back (ADR 53). Work starts if no row holds it; otherwise it shows the wait of the first row that does. */
+const holds: Readonly<Record<string, Hold>> = {
+  gate: { ...gate, holds: ['rollout'], lets: isNewMachine },
+  pause: { ...pause, holds: ['rollout'], lets: isNewMachine },
+  cancel: { ...cancel, holds: ['rollout', 'settings', 'scale'], lets: isNewMachine },
+  window: { ...maintenanceWindow, holds: ['rollout'], lets: isNewMachine },
+};
+
+const rows = Object.values(holds);
+
+/** Returns the wait of the first row that holds the work. Undefined: it may start. */
+export function findHold(state: ClusterState, work: Work): Wait | undefined {
+  for (const row of rows) {
+    const wait = waitAt(row, state, work);
+    if (wait !== undefined) return wait;
+  }
+  return undefined;
+}
+
+export function findAllHolds(state: ClusterState, work: Work): readonly Wait[] {
+  return rows.flatMap((row) => waitAt(row, state, work) ?? []);
+}
+
+function waitAt({ holds: held, lets, wait }: Hold, state: ClusterState, work: Work): Wait | undefined {
+  return !held.includes(work.purpose) || (work.step !== undefined && lets?.(work.step) === true) ? undefined : wait(state, work);
+}
+
+export function explainHolds(...seen: Parameters<NonNullable<Hold['explain']>>): readonly ExplainedWait[] {
+  return rows.flatMap(({ explain }) => explain?.(...seen) ?? []);
+}
+
+export function predictHolds(state: ClusterState, preview: Preview): Prediction {
+  const all = rows.flatMap(({ predict }) => predict?.(state, preview) ?? []);
+  return withoutEmpty({
+    gates: all.flatMap(({ gates = [] }) => gates),
+    data: all.flatMap(({ data = [] }) => data),
+    holds: all.flatMap((each) => each.holds ?? []),
+  });
+}
