@@ -3,7 +3,6 @@ import { waitToCut } from '../../domain/commands/resume.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import type { Step } from '../../domain/state/step.ts';
 import { causeOf } from '../../domain/state/wait.ts';
-import { nextForHeld } from '../../domain/status/held-machines.ts';
 import { nextForLost, type NextCommand } from '../../domain/status/lost-next.ts';
 import type { ExplainedWait } from '../../domain/holds/explained-wait.ts';
 import { findWaits } from '../../domain/status/waits.ts';
@@ -17,7 +16,9 @@ import { stepVerb } from '../render/step-label.ts';
 export function nextForWaiting(progress: Progress): readonly NextCommand[] {
   return [
     ...nextForLost(progress, progress.at),
-    ...nextForHeld(progress.state),
+    ...findWaits(progress, progress.at).flatMap(({ cause, subject, next: [command] }) =>
+      (cause?.type === 'data' || cause?.type === 'hook') && command !== undefined ? [{ subject, command }] : [],
+    ),
     ...[...hostWaits(progress), ...removalWaits(progress)].flatMap(({ subject, next }) => next.map((command) => ({ subject, command }))),
   ];
 }

@@ -1,5 +1,5 @@
 import { stepWarnings } from '../../domain/plan/cluster-plan.ts';
-import { reportsGivenUpData } from '../../domain/plan/decide-disruption.ts';
+import { reportsGivenUpData } from '../../domain/holds/data.ts';
 import type { ProjectedStep } from '../../domain/plan/project-step.ts';
 import { describeMembership } from '../../domain/quorum/membership.ts';
 import { destroys, stepKinds } from '../../domain/steps/step-kinds.ts';

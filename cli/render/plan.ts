@@ -1,6 +1,6 @@
 import { describeDefinitions, describeReleaseData, describeReleaseWarnings } from '../../domain/helm/release-preview.ts';
 import { stepWarnings, type ClusterPlan, countLostMachines } from '../../domain/plan/cluster-plan.ts';
-import { reportsGivenUpData } from '../../domain/plan/decide-disruption.ts';
+import { reportsGivenUpData } from '../../domain/holds/data.ts';
 import { describeClaims } from '../../domain/state/machine-data.ts';
 import { allStepKinds, destroys, stepKinds } from '../../domain/steps/step-kinds.ts';
 import { describeMinor, minorsBetween, readVersion } from '../../domain/version/minors.ts';

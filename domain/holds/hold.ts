@@ -1,12 +1,15 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { DatedWait, Wait, WaitCause, WindowWait } from '../state/wait.ts';
+import { type DatedWait, type Wait, type WaitCause, type WindowWait, heldMachines } from '../state/wait.ts';
 import type { Estimate } from '../progress/durations.ts';
 import type { ExplainedWait } from './explained-wait.ts';
-import type { Machine } from '../state/machine.ts';
+import { type Machine, isUntouched } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { type Owner, describeOwner } from '../state/owner.ts';
 import type { PlanFacts } from './facts.ts';
 import type { PlannedStep, Purpose, WantedStep } from '../state/plan-parts.ts';
+import { defined } from '../../api/defined.ts';
+import { isReused } from '../state/recovery.ts';
+import { operationOfOwner } from '../state/operations-of.ts';
 
 /** What the planner asks the table about: one step, or without `step` all work that has this purpose. */
 export type Work = {
@@ -14,10 +17,21 @@ export type Work = {
   /** Undefined: the question is about a whole operation. */
   readonly owner?: Owner;
   readonly step?: WantedStep;
+  /** The operation that would do the work. Undefined: the question is about the cluster, whichever operation asks. */
+  readonly operation?: Operation;
+  /** Set if the step drains, changes or removes its Machine. A preview leaves it out, and so shows the steps after such a wait too. */
+  readonly disruption?: Disruption;
   /** True if a rollout would begin another Machine, and not only finish those that it has begun. */
   readonly beginsMachine?: true;
   /** True if a pool's rollout has an available Machine of the new template. */
   readonly isPastCanary?: boolean;
+};
+
+export type Disruption = {
+  readonly machine: Machine;
+  readonly facts: PlanFacts | undefined;
+  /** Names of the Machines that other steps drain now, or start to drain in the same pass. */
+  readonly disrupted: ReadonlySet<string>;
 };
 
 /** A reason to hold work back: one row of the table in `holds.ts`. */
@@ -81,5 +95,37 @@ export function explainRecorded(
     const { subject: name, role = name === desired.controlPlane.name ? 'control-plane' : 'worker', cause, reasons, since } = wait;
     const [own, subject] = [cause?.type === type ? explain(wait, { role, name }) : undefined, describeOwner({ role, name })];
     return own === undefined ? [] : { kind: 'HeldUp', subject, what: `a change of ${subject}`, reasons, since, ...own };
+  });
+}
+
+/** Returns a wait that the cluster workflow polls for, because no event reports a moved volume or a passing check. */
+export function waitOfMachine(type: 'data' | 'hook' | 'check', machine: Machine, reasons: readonly string[]): Wait {
+  return { subject: machine.owner, role: machine.role, reasons, cause: { type, machines: [machine.name] }, recheck: true };
+}
+
+/** True if kubeadm has never run on the Machine, so that it has neither Pods nor data. */
+export function isBlank(state: ClusterState, machine: Machine): boolean {
+  return isUntouched(machine) && !isReused(state, machine.name);
+}
+
+/** Explains why Machines of an owner wait. `advise` gets the first three of them, and the Running operation. */
+export function explainMachines(
+  state: ClusterState,
+  type: 'data' | 'hook' | 'check',
+  advise: (held: {
+    readonly machines: readonly Machine[];
+    readonly since: number;
+    readonly operation?: Operation;
+    readonly cancel: readonly string[];
+  }) => ReturnType<Parameters<typeof explainRecorded>[2]>,
+): readonly ExplainedWait[] {
+  return explainRecorded(state, type, (wait, owner) => {
+    const [named, operation] = [heldMachines(wait).slice(0, 3), operationOfOwner(state, owner)];
+    const running =
+      operation?.phase === 'Running'
+        ? { operation, cancel: [`slipway cancel ${operation.id}   (removes no more Machines)`] }
+        : { cancel: [] };
+    const advice = advise({ machines: state.machines.filter(({ name }) => named.includes(name)), since: wait.since, ...running });
+    return advice && { ...defined({ cause: wait.cause }), ...advice };
   });
 }

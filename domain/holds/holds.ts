@@ -6,16 +6,40 @@ import type { WantedStep } from '../state/plan-parts.ts';
 import { cancel, gate, pause } from './by-person.ts';
 import { maintenanceWindow } from './window.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
-import { workOf } from '../steps/step-kinds.ts';
+import { workOf, destroys, disturbsCluster } from '../steps/step-kinds.ts';
+import { check } from './check.ts';
+import { data, unread } from './data.ts';
+import { hook } from './hook.ts';
+import { otherOperation, otherStep } from './by-operation.ts';
+
+const changes = ['creation', 'rollout', 'settings', 'image', 'scale', 'replacement'] as const;
+const allButPowerOn = [...changes, 'restart', 'maintenance', 'deletion'] as const;
 
 const isNewMachine = ({ kind }: WantedStep): boolean => workOf(kind).adds !== undefined;
+const isHarmlessSetting = (step: WantedStep): boolean =>
+  step.purpose === 'settings' && !disturbsCluster(step) && step.release === undefined;
+const keepsMachine = (step: WantedStep): boolean => !destroys(step, 'Machine');
 
 /** Every reason to hold work back (ADR 53). Work starts if no row holds it; otherwise it shows the wait of the first row that does. */
 const holds: Readonly<Record<string, Hold>> = {
   gate: { ...gate, holds: ['rollout'], lets: isNewMachine },
-  pause: { ...pause, holds: ['rollout'], lets: isNewMachine },
-  cancel: { ...cancel, holds: ['rollout', 'settings', 'scale'], lets: isNewMachine },
-  window: { ...maintenanceWindow, holds: ['rollout'], lets: isNewMachine },
+  pause: { ...pause, holds: ['rollout', 'image'], lets: isNewMachine },
+  cancel: {
+    ...cancel,
+    holds: ['rollout', 'settings', 'scale'],
+    lets: (step) => isNewMachine(step) || isHarmlessSetting(step) || step.purpose === 'scale',
+  },
+  window: {
+    ...maintenanceWindow,
+    holds: ['rollout', 'settings', 'image', 'maintenance'],
+    lets: (step) => isNewMachine(step) || (step.purpose === 'settings' && !disturbsCluster(step)),
+  },
+  step: { ...otherStep, holds: allButPowerOn },
+  unread: { ...unread, holds: [...changes, 'maintenance'] },
+  data: { ...data, holds: changes, lets: keepsMachine },
+  hook: { ...hook, holds: changes, lets: keepsMachine },
+  check: { ...check, holds: [...changes, 'maintenance'] },
+  operation: { ...otherOperation, holds: [...allButPowerOn, 'power-on'] },
 };
 
 const rows = Object.values(holds);

@@ -2,16 +2,16 @@ import { type ClusterState, currentOperation } from '../state/cluster-state.ts';
 import type { DatedWait, WindowWait } from '../state/wait.ts';
 import type { HoldRule, WindowWork } from './hold.ts';
 import { type MaintenanceSchedule, describeLocalTime, findWindow } from '../../api/maintenance-schedule.ts';
-import { closedWindow, rolloutOperation, windowWait } from '../state/windows.ts';
+import { closedWindow, rolloutOperation, windowWait, clusterStepsWait, windowWaitOf } from '../state/windows.ts';
 import { defined } from '../../api/defined.ts';
 import { describeOwner } from '../state/owner.ts';
 import { writeSeconds } from '../../api/validation/durations.ts';
 
 /** The planner has no clock, so this reads what `recordWindows` has recorded just before. */
 export const maintenanceWindow: HoldRule = {
-  wait(state, { purpose, owner, beginsMachine }) {
+  wait(state, { purpose, owner, step, operation, beginsMachine }) {
     if (purpose === 'rollout') return owner && (beginsMachine ? closedWindow : windowWait)(state, owner);
-    return undefined;
+    return purpose === 'settings' ? step && clusterStepsWait(state) : operation && windowWaitOf(state, operation);
   },
   // People get a notice only if no window is long enough.
   explain: (state) =>

@@ -15,10 +15,9 @@ import { defined } from '../../api/defined.ts';
 import type { LanePlan, WantedStep } from '../state/plan-parts.ts';
 import { hostUpdates } from '../steps/step-kinds.ts';
 import { planControlPlaneLane } from './control-plane-lane.ts';
-import { guardSteps } from './guard-steps.ts';
 import type { PlanFacts } from '../holds/facts.ts';
 import { isBusyJoining, removeLeaving } from './worker-lanes.ts';
-import { waitingPlan, toStepPlan, type StepPlan } from './step-plan.ts';
+import { waitingPlan, toStepPlan, type StepPlan, startAll } from './step-plan.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 
 /**
@@ -113,11 +112,9 @@ export function planWhileBlocked(state: ClusterState, operation: Operation, fact
     ({ kind, machine }) => !state.steps.some((step) => step.kind === kind && step.machine === machine && step.state === 'Blocked'),
   );
   const start = [...planRestarts(state, operation).start, ...(state.paused === undefined ? uncordons : [])];
-  if (replacements === undefined && start.length > 0) return toStepPlan(state, operation, { start });
+  if (replacements === undefined && start.length > 0) return toStepPlan(state, operation, [startAll(start)]);
   if (replacements === undefined) return waitingPlan([], 'blocked until a person decides');
-  const guarded = guardSteps(state, replacements.start, facts);
-  const lanes = [replacements, ...guarded.lanes];
-  return toStepPlan(state, operation, { start: [...start, ...guarded.start], waiting: lanes.flatMap(({ waiting }) => waiting), lanes });
+  return toStepPlan(state, operation, [startAll([...start, ...replacements.start]), { ...replacements, start: [] }], facts);
 }
 
 const reason = 'it replaces a lost Machine, which does not wait for the Blocked operation';

@@ -11,21 +11,17 @@ import { joinedControlPlanes, isMade, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { controlPlaneWait, readyToBootstrap, type LanePlan, type WantedStep } from '../state/plan-parts.ts';
 import { isRecovering, isReused } from '../state/recovery.ts';
-import { touchesOwner } from '../state/scope.ts';
 import type { StepKind } from '../state/step.ts';
-import { clusterStepsWait } from '../state/windows.ts';
-import { bootstraps, disturbsCluster } from '../steps/step-kinds.ts';
+import { bootstraps } from '../steps/step-kinds.ts';
 import { bootstrapNext, planControlPlaneLane, waitFor } from './control-plane-lane.ts';
-import { guardSteps } from './guard-steps.ts';
 import { mustLookFirst, viewControlPlane } from './plan-facts.ts';
 import type { PlanFacts } from '../holds/facts.ts';
 import { planInPlace } from './plan-in-place.ts';
-import { toStepPlan, type StepPlan } from './step-plan.ts';
+import { toStepPlan, type StepPlan, startAll } from './step-plan.ts';
 import { planWorkerLanes } from './worker-lanes.ts';
 import { planLogin } from './plan-login.ts';
 import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
-import { cancelOf } from '../state/operations-of.ts';
 import { endpointFirst, planEndpoint, waitForEndpoint } from './plan-endpoint.ts';
 import { bringUp } from './new-machines.ts';
 
@@ -63,39 +59,15 @@ const life: readonly Part[] = [
 
 /** Plans all steps that bring the cluster to its desired state and that belong to this operation. */
 export function planLife(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
-  const lanes = endpointFirst(state, keepToWindow(state, operation, keepToCancel(state, planLanes(state, operation, facts))));
   const withheld = withheldMachines(state, operation, { isBlind: facts === undefined });
-  const wanted = lanes.flatMap((lane) => lane.start).filter(({ kind, machine = '' }) => kind === 'RemoveMachine' || !withheld.has(machine));
-  const { start, lanes: held } = guardSteps(state, wanted, facts);
-  const all = [...lanes, ...held];
-  return toStepPlan(state, operation, { start: withoutLeaving(start), waiting: all.flatMap(({ waiting }) => waiting), lanes: all });
+  const isWanted = ({ kind, machine = '' }: WantedStep): boolean => kind === 'RemoveMachine' || !withheld.has(machine);
+  const lanes = endpointFirst(state, planLanes(state, operation, facts)).map((lane) => ({ ...lane, start: lane.start.filter(isWanted) }));
+  return toStepPlan(state, operation, lanes, facts);
 }
 
-/** Returns what each part of the cluster's life would start now, before windows, data, hooks and checks hold anything. */
+/** Returns what each part of the cluster's life would start now, before the table of holds is asked. */
 export function planLanes(state: ClusterState, operation: Operation, facts?: PlanFacts): readonly LanePlan[] {
   return life.flatMap(({ after, plan }) => (after === undefined || after(state) ? plan(state, operation, facts) : []));
-}
-
-/** While the control plane's change is cancelled, drops the steps that would disturb the whole cluster or change a Helm release. */
-function keepToCancel(state: ClusterState, lanes: readonly LanePlan[]): readonly LanePlan[] {
-  if (cancelOf(state, ownerOfControlPlane(state.desired)) === undefined) return lanes;
-  return lanes.map((lane) => ({ ...lane, start: lane.start.filter((step) => !disturbsCluster(step) && step.release === undefined) }));
-}
-
-function keepToWindow(state: ClusterState, { scope }: Operation, lanes: readonly LanePlan[]): readonly LanePlan[] {
-  const wait = clusterStepsWait(state);
-  if (wait === undefined || !touchesOwner(scope, ownerOfControlPlane(state.desired))) return lanes;
-  const others = lanes.map((lane) => ({ ...lane, start: lane.start.filter((step) => !disturbsCluster(step)) }));
-  return [...others, { start: [], waiting: [wait] }];
-}
-
-/**
- * Drops other steps of Machines that are to be removed, because the removal would delete the Machine while such a step
- * runs.
- */
-function withoutLeaving(planned: readonly WantedStep[]): readonly WantedStep[] {
-  const leaving = new Set(planned.filter(({ kind }) => kind === 'RemoveMachine').map(({ machine }) => machine));
-  return planned.filter(({ kind, machine }) => kind === 'RemoveMachine' || machine === undefined || !leaving.has(machine));
 }
 
 /** Creates the network, the load balancer and the keys. */
@@ -201,8 +173,4 @@ function changeControlPlanes(state: ClusterState, operation: Operation, facts: P
   const wait = waitForEndpoint(state);
   const lane = wait === undefined ? planControlPlaneLane(state, operation, facts) : { start: [], waiting: [wait] };
   return [{ ...lane, owner: ownerOfControlPlane(state.desired) }];
-}
-
-function startAll(start: readonly WantedStep[]): LanePlan {
-  return { start, waiting: [] };
 }

@@ -47,7 +47,10 @@ const firstReason = 'the cluster moves to its new endpoint first';
 /** Lets a step of the endpoint run alone. Only restarts and the removal of workers go on, because these may take or be needed for long. */
 export function endpointFirst(state: ClusterState, lanes: readonly LanePlan[]): readonly LanePlan[] {
   if (state.allocation?.move === undefined) return lanes;
-  const isDue = (step: WantedStep): boolean => isExclusive(step) && operationOfStep(state, step)?.phase === 'Running';
+  const isDue = (step: WantedStep): boolean =>
+    isExclusive(step) &&
+    operationOfStep(state, step)?.phase === 'Running' &&
+    findHold(state, { purpose: step.purpose, owner: ownerOfStep(state, step), step }) === undefined;
   if (!runningSteps(state).some(isExclusive) && !lanes.some(({ start }) => start.some(isDue))) return lanes;
   const goesOn = (step: PlannedStep): boolean =>
     step.kind === 'RestartMachine' || (step.kind === 'RemoveMachine' && ownerOfStep(state, step).role === 'worker');

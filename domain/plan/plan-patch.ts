@@ -9,10 +9,9 @@ import { controlPlaneWait, runningSteps, type WantedStep } from '../state/plan-p
 import type { Wait } from '../state/wait.ts';
 import { windowWaitOf } from '../state/windows.ts';
 import { stepWarnings } from './cluster-plan.ts';
-import { guardSteps } from './guard-steps.ts';
 import { viewControlPlane } from './plan-facts.ts';
 import type { PlanFacts } from '../holds/facts.ts';
-import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan } from './step-plan.ts';
+import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan, startAll, toStepPlan } from './step-plan.ts';
 import { pauseReasons } from '../state/pause-cluster.ts';
 import { isMadeBy, nextImageUpdate } from '../rollout/host-images.ts';
 import { ownerOf } from '../state/owner.ts';
@@ -67,13 +66,7 @@ function planNextHost(
   const { machine: next, step } = update;
   const isOnly = next.role === 'control-plane' && joinedControlPlanes(state.machines).length === 1;
   const reasons = [...step.reasons, 'one host at a time', ...(isOnly ? [stepWarnings.apiInterrupted] : [])];
-  const {
-    start,
-    lanes: [lane],
-  } = guardSteps(state, [{ ...step, machine: next.name, reasons }], facts);
-  if (lane === undefined) return { action: 'start', start, waiting: [], reasons: [] };
-  if (lane.stuck !== undefined) return { action: 'stuck', start: [], waiting: lane.waiting, reasons: lane.stuck };
-  return { ...waitingPlan(lane.waiting, 'a ClusterCheck does not pass'), recheckMs: recheckEveryMs };
+  return toStepPlan(state, operation, [startAll([{ ...step, machine: next.name, reasons }])], facts);
 }
 
 function waitForControlPlane(state: ClusterState, next: Machine | undefined, facts: PlanFacts): Wait | undefined {

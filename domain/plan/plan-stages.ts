@@ -14,7 +14,7 @@ import type { PlanFacts } from '../holds/facts.ts';
 import { planDefragmentation, planRenewal } from './plan-maintenance.ts';
 import { planImageUpdate, planPatch } from './plan-patch.ts';
 import { planReplacement } from './side-by-side.ts';
-import { type StepPlan, finished, recheckEveryMs, toStepPlan, waitForRunning, waitingPlan } from './step-plan.ts';
+import { type StepPlan, finished, recheckEveryMs, toStepPlan, waitForRunning, waitingPlan, startAll } from './step-plan.ts';
 
 /** Returns the plan of an operation that is held. Undefined: this hold does not apply. */
 type Hold = (state: ClusterState, operation: Operation) => StepPlan | undefined;
@@ -45,7 +45,7 @@ const stages: Readonly<Record<StageName, Stage>> = {
 function oneStep(plan: (state: ClusterState, operation: Operation) => WantedStep | undefined): Stage {
   return (state, operation, _facts, { waiting }) => {
     const step = plan(state, operation);
-    return step && toStepPlan(state, operation, { start: [step], waiting });
+    return step && toStepPlan(state, operation, [{ start: [step], waiting }]);
   };
 }
 
@@ -81,7 +81,7 @@ function waitWhileQuorumLost(state: ClusterState, operation: Operation): StepPla
   if (lost === undefined || isRecovering(state)) return undefined;
   const reason = `${lost.message}; no step starts until it is back`;
   const held = controlPlaneWait(state, { reasons: [reason] });
-  const restarts = toStepPlan(state, operation, { start: planRestarts(state, operation).start });
+  const restarts = toStepPlan(state, operation, [startAll(planRestarts(state, operation).start)]);
   if (restarts.action === 'start') return { ...restarts, waiting: [...restarts.waiting, held] };
   return { ...waitingPlan([...waitForRunning(state), held], reason), recheckMs: recheckEveryMs };
 }
@@ -90,15 +90,15 @@ export function planDelete(state: ClusterState, operation: Operation): StepPlan 
   if (state.steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Done')) return finished('everything is gone');
   const others = runningSteps(state).filter((step) => step.kind !== 'DeleteCluster');
   if (others.length > 0) return waitingPlan(waitForRunning(state), 'steps that were under way must end first');
-  return toStepPlan(state, operation, {
-    start: [{ kind: 'DeleteCluster', purpose: 'deletion', reasons: ['deletion of the cluster was requested'] }],
-  });
+  return toStepPlan(state, operation, [
+    startAll([{ kind: 'DeleteCluster', purpose: 'deletion', reasons: ['deletion of the cluster was requested'] }]),
+  ]);
 }
 
 function planClusterRelease(state: ClusterState, operation: Operation): StepPlan {
   if (state.steps.some((step) => step.kind === 'ReleaseCluster' && step.state === 'Done')) return finished('the cluster is released');
   if (runningSteps(state).length > 0) return waitingPlan(waitForRunning(state), 'steps that are under way must end first');
-  return toStepPlan(state, operation, {
-    start: [{ kind: 'ReleaseCluster', purpose: 'deletion', reasons: ['the release of the cluster was requested'] }],
-  });
+  return toStepPlan(state, operation, [
+    startAll([{ kind: 'ReleaseCluster', purpose: 'deletion', reasons: ['the release of the cluster was requested'] }]),
+  ]);
 }

@@ -1,7 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
 import type { Wait } from '../state/wait.ts';
-import { waitingPlan, finished, type StepPlan } from './step-plan.ts';
+import { waitingPlan, finished, type StepPlan, distinct } from './step-plan.ts';
 import { isStaying } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { machinesOf, findDesired, type Owner } from '../state/owner.ts';
@@ -11,7 +11,7 @@ import { touchesOwner } from '../state/scope.ts';
 /** When the plans of concurrent operations are merged, the action that comes first in this list wins. */
 const order: readonly StepPlan['action'][] = ['start', 'observe', 'wait', 'stuck', 'finished'];
 
-/** Combines the plans of operations that run side by side into one plan for the cluster. */
+/** Combines the plans of operations that run side by side into one plan for the cluster, without their waits for each other. */
 export function combinePlans(plans: readonly StepPlan[]): StepPlan {
   const action = order.find((candidate) => plans.some((plan) => plan.action === candidate)) ?? 'finished';
   const surge = plans.flatMap((plan) => plan.surge ?? []);
@@ -19,19 +19,11 @@ export function combinePlans(plans: readonly StepPlan[]): StepPlan {
   return {
     action,
     start: plans.flatMap(({ start }) => start),
-    waiting: withoutRepeated(plans.flatMap(({ waiting }) => waiting)),
+    waiting: distinct(plans.flatMap(({ waiting }) => waiting).filter(({ cause }) => cause?.type !== 'operation')),
     reasons: [...new Set(plans.filter((plan) => plan.action === action).flatMap(({ reasons }) => reasons))],
     ...(surge.length === 0 ? {} : { surge }),
     ...(rechecks.length === 0 ? {} : { recheckMs: Math.min(...rechecks) }),
   };
-}
-
-/** Merges the reasons why a cluster's operations are waiting. Drops duplicates, and waits of one operation for another. */
-function withoutRepeated(waits: readonly Wait[]): readonly Wait[] {
-  const once = new Map(
-    waits.filter(({ cause }) => cause?.type !== 'operation').map((wait) => [JSON.stringify([wait.subject, wait.role, wait.reasons]), wait]),
-  );
-  return [...once.values()];
 }
 
 /**

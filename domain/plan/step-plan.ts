@@ -1,14 +1,14 @@
-import { isBeingUncordoned } from '../progress/cordons.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { operationKind } from '../state/operation-kinds.ts';
+import { operationKind, followsSpecification } from '../state/operation-kinds.ts';
 import { runningSteps, type LanePlan, type PlannedSurge, type WantedStep } from '../state/plan-parts.ts';
 import type { Step } from '../state/step.ts';
 import type { Operation } from '../state/operation.ts';
-import { operationOfOwner, unfinishedOperations, operationOfStep, ownerOfStep } from '../state/operations-of.ts';
+import { operationOfOwner, unfinishedOperations, ownerOfStep, machinesByName } from '../state/operations-of.ts';
 import { touchesOwner } from '../state/scope.ts';
-import { ownerOfControlPlane, describeOwner, ownerOf, type Owner } from '../state/owner.ts';
-import type { Wait } from '../state/wait.ts';
-import { hostUpdates, plannedId } from '../steps/step-kinds.ts';
+import { ownerOfControlPlane, ownerOf, type Owner } from '../state/owner.ts';
+import { type Wait, isPostponed } from '../state/wait.ts';
+import type { PlanFacts } from '../holds/facts.ts';
+import { holdLanes } from './hold-lanes.ts';
 
 /**
  * Milliseconds between two checks of a condition that holds up a step. Cluster API waits 15 s (preflight.go), but most conditions pass
@@ -34,16 +34,16 @@ export type StepPlan = {
 };
 
 /**
- * Extracts one operation's plan from the plan for the whole cluster. Leaves out steps that are already running, and steps on a Machine that
- * is being patched. The plan's action is `finished` if nothing is left to start, to run or to wait for.
+ * Returns one operation's share of what the lanes want and no hold keeps back. The plan's action is `finished` if nothing is left to start,
+ * to run or to wait for.
  */
-export function toStepPlan(state: ClusterState, operation: Operation, wanted: Pick<Wanted, 'start'> & Partial<Wanted>): StepPlan {
-  const { waiting, lanes, running, ...own } = ownShare(state, operation, { waiting: [], lanes: [], ...wanted });
-  const ids = new Set(running.map((step) => step.id));
-  const patched = running.find(({ kind }) => hostUpdates.includes(kind))?.machine;
-  const isFree = (step: WantedStep): boolean =>
-    step.purpose === 'power-on' || ((patched === undefined || step.machine !== patched) && !isBeingUncordoned(state, step));
-  const start = own.start.filter((step) => !ids.has(plannedId(state.identity.name, step)) && isFree(step));
+export function toStepPlan(state: ClusterState, operation: Operation, wanted: readonly LanePlan[], facts?: PlanFacts): StepPlan {
+  const matters = (owner?: Owner): boolean =>
+    owner === undefined || !followsSpecification(operation) || touchesOwner(operation.scope, owner);
+  const { start, ...held } = holdLanes(state, operation, wanted, facts);
+  const lanes = held.lanes.filter(({ owner }) => matters(owner));
+  const waiting = distinct(lanes.flatMap((lane) => lane.waiting).filter((wait) => matters(ownerOfWait(state, wait))));
+  const running = runningSteps(state).filter((step) => matters(ownerOfStep(state, step)));
   const surge = lanes.flatMap((lane) => lane.surge ?? []);
   if (start.length > 0 || surge.length > 0) {
     return { action: 'start', start, waiting, reasons: [], ...(surge.length === 0 ? {} : { surge }) };
@@ -61,6 +61,14 @@ export function toStepPlan(state: ClusterState, operation: Operation, wanted: Pi
     return { ...waitingPlan([...waitForSteps(state, running), ...waiting], 'steps are under way'), ...soon };
   }
   return finished('everything is as desired');
+}
+
+export function distinct(waits: readonly Wait[]): readonly Wait[] {
+  return [...new Map(waits.map((wait) => [JSON.stringify([wait.subject, wait.role, wait.reasons]), wait])).values()];
+}
+
+export function startAll(start: readonly WantedStep[]): LanePlan {
+  return { start, waiting: [] };
 }
 
 export function waitForRunning(state: ClusterState): readonly Wait[] {
@@ -89,13 +97,11 @@ export function holdBack(plan: StepPlan, held: StepPlan): StepPlan {
 function isLeftToOthers(state: ClusterState, operation: Operation, waiting: readonly Wait[]): boolean {
   if (isRollingOut(operation) || waiting.length === 0) return false;
   if (!waiting.every(({ recheck, cause }) => recheck !== true && cause?.type !== 'operation')) return false;
-  return (
-    waiting.some(({ person, cause }) => person === true || cause?.type === 'window') ||
-    waiting.every((wait) => isSeenTo(state, operation, wait))
-  );
+  return waiting.some(isPostponed) || waiting.every((wait) => isRolledOutByAnother(state, operation, wait));
 }
 
-function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: name, role, cause }: Wait): boolean {
+/** True if the wait is that of a pool for its turn, and another operation will roll the pool out. */
+function isRolledOutByAnother(state: ClusterState, { id: current }: Operation, { subject: name, role, cause }: Wait): boolean {
   if (cause?.type !== 'turn' || role === undefined) return false;
   // With no operation on the control plane, its rollout is on hold. Whichever operation resumes it will also roll out the waiting
   // MachineDeployments.
@@ -113,58 +119,9 @@ function isRollingOut({ verb, scope }: Operation): boolean {
   );
 }
 
-/** Planned steps and waits of the whole cluster, before they are divided among its operations. */
-type Wanted = { readonly start: readonly WantedStep[]; readonly waiting: readonly Wait[]; readonly lanes: readonly LanePlan[] };
-
-/**
- * Selects the steps and waits that belong to one operation. Where another operation is changing the same control plane or
- * MachineDeployment, adds a wait for that operation.
- */
-function ownShare(
-  state: ClusterState,
-  operation: Operation,
-  { start, waiting, lanes }: Wanted,
-): Wanted & { readonly running: readonly Step[] } {
-  const running = runningSteps(state);
-  if (operation.scope === undefined && unfinishedOperations(state).length <= 1) return { start, waiting, lanes, running };
-  const matters = (owner: Owner | undefined): boolean => owner === undefined || touchesOwner(operation.scope, owner);
-  const ofScope = start.filter((step) => matters(ownerOfStep(state, step)));
-  const own = new Set(ofScope.filter((step) => operationOfStep(state, step)?.id === operation.id));
-  const ownLanes = lanes.filter(({ owner }) => owner === undefined || operationOfOwner(state, owner)?.id === operation.id);
-  const others = [
-    ...ofScope
-      .filter((step) => !own.has(step))
-      .map((step) => ({ owner: ownerOfStep(state, step), operation: operationOfStep(state, step) })),
-    ...lanes
-      .filter((lane) => !ownLanes.includes(lane) && matters(lane.owner) && isUnsettled(lane))
-      .flatMap(({ owner }) => (owner === undefined ? [] : { owner, operation: operationOfOwner(state, owner) })),
-  ];
-  return {
-    start: [...own],
-    waiting: [...waiting.filter((wait) => matters(ownerOfWait(state, wait))), ...waitForOthers(others)],
-    lanes: ownLanes.filter(({ owner }) => matters(owner)),
-    running: running.filter((step) => matters(ownerOfStep(state, step))),
-  };
-}
-
-function isUnsettled({ surge, needsFacts, stuck }: LanePlan): boolean {
-  return surge !== undefined || needsFacts === true || stuck !== undefined;
-}
-
 /** Returns the owner that a wait concerns. Undefined: it concerns the whole cluster. */
 function ownerOfWait({ machines }: ClusterState, { subject, role }: Wait): Owner | undefined {
   if (role !== undefined) return { role, name: subject };
-  const machine = machines.find(({ name }) => name === subject);
+  const machine = machinesByName(machines).get(subject);
   return machine === undefined ? undefined : ownerOf(machine);
-}
-
-type AtWork = { readonly owner: Owner; readonly operation: Operation | undefined };
-
-function waitForOthers(others: readonly AtWork[]): readonly Wait[] {
-  const once = new Map(others.map((other) => [describeOwner(other.owner), other]));
-  return [...once.values()].map(({ owner, operation }) => {
-    const { id = '', phase } = operation ?? {};
-    const reason = phase === 'Running' ? `${id} is changing it` : `it belongs to ${id}, which is ${phase}`;
-    return { subject: owner.name, role: owner.role, reasons: [reason], cause: { type: 'operation', id } };
-  });
 }

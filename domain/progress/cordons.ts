@@ -1,6 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type Machine, hasJoined, isStaying } from '../state/machine.ts';
-import { type PlannedStep, runningSteps, type WantedStep } from '../state/plan-parts.ts';
+import type { WantedStep } from '../state/plan-parts.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { isBeingPatched } from '../steps/step-kinds.ts';
 
@@ -33,9 +33,4 @@ export function planUncordons(state: ClusterState): readonly WantedStep[] {
     machine: machine.name,
     reasons: [takenBack.includes(machine) ? 'its removal was cancelled' : 'an earlier step left its Node cordoned'],
   }));
-}
-
-/** True if the Machine's Node is being uncordoned. Its removal waits, because both steps would change the same Node. */
-export function isBeingUncordoned(state: ClusterState, { kind, machine }: PlannedStep): boolean {
-  return kind === 'RemoveMachine' && runningSteps(state).some((step) => step.kind === 'UncordonNode' && step.machine === machine);
 }

@@ -6,6 +6,7 @@ import { ownerOfControlPlane, ownerOf, type Owner } from './owner.ts';
 import { includesOwner, touchesOwner } from './scope.ts';
 import { runningSteps, type PlannedStep, isSameWork } from './plan-parts.ts';
 import type { Step } from './step.ts';
+import type { Machine } from './machine.ts';
 
 /** Returns the operations whose goal is not reached yet. Leaves out host patches and maintenance. */
 export function unfinishedOperations({ operations }: Pick<ClusterState, 'operations'>): readonly Operation[] {
@@ -62,6 +63,8 @@ export function lastChange({ operations, createdAt }: Pick<ClusterState, 'operat
   return operations.findLast(({ scope }) => touchesOwner(scope, owner))?.startedAt ?? createdAt;
 }
 
+export const machinesByName = once((machines: readonly Machine[]) => new Map(machines.map((machine) => [machine.name, machine])));
+
 const blockedSteps = once((steps: readonly Step[]) => steps.filter((step) => step.state === 'Blocked'));
 
 /** Returns the control plane or MachineDeployment that a step belongs to. Steps for the whole cluster belong to the control plane. */
@@ -69,7 +72,7 @@ export function ownerOfStep(
   { machines, desired }: Pick<ClusterState, 'machines' | 'desired'>,
   { machine: name }: Pick<Step, 'machine'>,
 ): Owner {
-  const machine = name === undefined ? undefined : machines.find((each) => each.name === name);
+  const machine = name === undefined ? undefined : machinesByName(machines).get(name);
   return machine === undefined ? ownerOfControlPlane(desired) : ownerOf(machine);
 }
 

@@ -25,6 +25,8 @@ export type Wait = {
   readonly recheck?: true;
   /** Results of a failed preflight or of failing ClusterChecks. In the cluster state, each one's `since` is when it last changed. */
   readonly checks?: readonly Condition[];
+  /** Why the wait has lasted too long. The operation is then Blocked. */
+  readonly overdue?: readonly string[];
   /** When the wait began. Undefined: not known, or not recorded yet. */
   readonly since?: number;
   /** When the wait ends by itself. Undefined: not at a known time. */
@@ -43,6 +45,8 @@ export type WaitCause =
   | { readonly type: 'window' }
   /** Another operation goes first. */
   | { readonly type: 'operation'; readonly id: string }
+  /** The planner must read the cluster's volumes and checks first. */
+  | { readonly type: 'unread' }
   /** The removal of these Machines would lose data that no person has given up. */
   | { readonly type: 'data'; readonly machines: readonly string[] }
   /** Hooks hold the removal of these Machines. */

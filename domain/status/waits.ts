@@ -13,7 +13,6 @@ import { describeOwner, type Owner, ownerOfControlPlane } from '../state/owner.t
 import { beforePatch, machinesToPatch, openPatch } from '../state/patch.ts';
 import { describePause } from '../state/pause-cluster.ts';
 import type { DatedWait } from '../state/wait.ts';
-import { explainHeld } from './held-machines.ts';
 import { heldRemediations } from './held-remediations.ts';
 import { isMajorityLost, nextForExpired, nextForLost, nextWithoutApiServer, type Seen } from './lost-next.ts';
 import { describeFailures } from './record-failure.ts';
@@ -59,9 +58,6 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
     ...(isFirst ? [] : held),
     ...driftWaits(state),
     ...ofKind('HeldUp'),
-    ...(['data', 'hook', 'check'] as const).flatMap((type) =>
-      explainRecorded(state, type, (wait, owner) => explainHeld(state, wait, owner)),
-    ),
     ...patchWaits(state),
     ...waitsBehindBlocked(state),
     ...breakfixWaits(state),

@@ -3,7 +3,7 @@ import type { HostImage } from '../../api/desired-cluster.ts';
 import { writeSeconds } from '../../api/validation/durations.ts';
 import { shortCommit } from '../../domain/hosts/host.ts';
 import type { BootedImage } from '../../domain/hosts/system/ostree.ts';
-import { failingChecks } from '../../domain/plan/decide-disruption.ts';
+import { failingChecks } from '../../domain/holds/check.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
 import { toEvidence } from '../details/evidence.ts';

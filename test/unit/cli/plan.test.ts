@@ -6,7 +6,7 @@ import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { renderFleetPlan } from '../../../cli/render/fleet.ts';
 import { renderPlan } from '../../../cli/render/plan.ts';
 import { stepWarnings, type ClusterPlan } from '../../../domain/plan/cluster-plan.ts';
-import { describeData } from '../../../domain/plan/decide-disruption.ts';
+import { describeData } from '../../../domain/holds/data.ts';
 import type { ProjectedStep } from '../../../domain/plan/project-step.ts';
 import { healthyFacts } from '../../healthy-facts.ts';
 import { howMany } from '../../how-many.ts';

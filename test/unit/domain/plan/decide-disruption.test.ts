@@ -10,7 +10,7 @@ import { recordUpgradeWays } from '../../../../domain/rollout/upgrade-way.ts';
 import { templateHash } from '../../../../domain/rollout/machine-template.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { mapOwners } from '../../../../domain/state/owner.ts';
-import { nextForHeld } from '../../../../domain/status/held-machines.ts';
+import { findWaits } from '../../../../domain/status/waits.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { recovering } from '../recovery/recoveries.ts';
 import { accepted, clusterWith, machine, now, withMachine, withOperations } from '../support/clusters.ts';
@@ -127,7 +127,7 @@ describe('hooks', () => {
     const state = replaced(annotated(two, 'w-1', { [preDrain]: '' }), 'w-1');
     const waiting = recordHoldUps(state, planSteps(state, holding(state)), now);
     const freed = accepted(decide('annotate', waiting, { machine: 'w-1', set: {}, remove: [preDrain], actor }, now));
-    expect([waiting, freed].map((each) => JSON.stringify(nextForHeld(each)).includes('slipway annotate'))).toEqual([true, false]);
+    expect([waiting, freed].map((each) => JSON.stringify(findWaits({ state: each }, now)).includes('slipway annotate'))).toEqual([true, false]);
   });
 
   test('a pre-terminate hook that is set during the drain stops the step, so that it starts again and ends after the drain', () => {
