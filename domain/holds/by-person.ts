@@ -7,8 +7,21 @@ import { cancelOf } from '../state/operations-of.ts';
 import { defined } from '../../api/defined.ts';
 import { describeOwner } from '../state/owner.ts';
 import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
-import { pauseOf, pauseReasons } from '../state/pause-cluster.ts';
+import { pauseOf, pauseReasons, describePause, pauseThatHolds } from '../state/pause-cluster.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
+
+/** No notice is sent, because a person has paused the cluster on purpose. */
+export const clusterPause: HoldRule = {
+  wait(state, { operation }) {
+    const paused = operation && pauseThatHolds(state, operation);
+    return paused && { subject: state.identity.name, reasons: [describePause(paused)] };
+  },
+  explain({ identity: { name }, paused }) {
+    if (paused === undefined) return [];
+    const [reasons, next] = [[describePause(paused)], [`slipway resume cluster ${name}   (resumes it)`]];
+    return [{ kind: 'Paused', subject: name, what: 'all new steps of the cluster', reasons, person: true, since: paused.at, next }];
+  },
+};
 
 export const gate: HoldRule = {
   wait(state, { owner, isPastCanary = false }) {
@@ -46,7 +59,7 @@ export function waitingAt(state: ClusterState, gate: ApprovalGate): readonly Wai
   return needsApproval(state, gate) ? (state.holdUps ?? []).filter((wait) => causeOf(wait, 'gate')?.gate === gate) : [];
 }
 
-export const pause: HoldRule = {
+export const rolloutPause: HoldRule = {
   wait(state, { owner }) {
     const [reason] = owner === undefined ? [] : pauseReasons(state, owner);
     return owner && reason !== undefined ? { ...waitOf(owner, { type: 'pause' }, reason), person: true } : undefined;

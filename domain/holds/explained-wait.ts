@@ -55,3 +55,9 @@ export type ExplainedWait = Wait & {
 export function explainWait({ reasons, waitsFor }: Pick<Wait, 'reasons' | 'waitsFor'>): readonly string[] {
   return waitsFor === undefined ? reasons : [...reasons, `It waits for ${waitsFor}`];
 }
+
+/**
+ * How long failing preflight checks may delay a control-plane change before users are notified. MachineDeployments use
+ * progressDeadlineSeconds instead.
+ */
+export const progressMs = 10 * 60_000;

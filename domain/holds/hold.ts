@@ -21,6 +21,10 @@ export type Work = {
   readonly operation?: Operation;
   /** Set if the step drains, changes or removes its Machine. A preview leaves it out, and so shows the steps after such a wait too. */
   readonly disruption?: Disruption;
+  /** Waits of the control planes and MachineDeployments whose new Machines have no host yet. */
+  readonly hostless?: readonly Wait[];
+  /** ID of the renewal or defragmentation whose step runs, or starts in this pass. */
+  readonly maintaining?: string | undefined;
   /** True if a rollout would begin another Machine, and not only finish those that it has begun. */
   readonly beginsMachine?: true;
   /** True if a pool's rollout has an available Machine of the new template. */

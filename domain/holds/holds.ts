@@ -3,16 +3,17 @@ import type { ExplainedWait } from './explained-wait.ts';
 import type { Hold, Prediction, Preview, Work } from './hold.ts';
 import type { Wait } from '../state/wait.ts';
 import type { WantedStep } from '../state/plan-parts.ts';
-import { cancel, gate, pause } from './by-person.ts';
+import { cancel, gate, clusterPause, rolloutPause } from './by-person.ts';
 import { maintenanceWindow } from './window.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { workOf, destroys, disturbsCluster } from '../steps/step-kinds.ts';
 import { check } from './check.ts';
 import { data, unread } from './data.ts';
 import { hook } from './hook.ts';
-import { otherOperation, otherStep } from './by-operation.ts';
+import { otherOperation, otherStep, lostQuorum, maintenance, missingHost } from './by-operation.ts';
 
 const changes = ['creation', 'rollout', 'settings', 'image', 'scale', 'replacement'] as const;
+const remedies = ['restart', 'power-on'] as const;
 const allButPowerOn = [...changes, 'restart', 'maintenance', 'deletion'] as const;
 
 const isNewMachine = ({ kind }: WantedStep): boolean => workOf(kind).adds !== undefined;
@@ -22,8 +23,9 @@ const keepsMachine = (step: WantedStep): boolean => !destroys(step, 'Machine');
 
 /** Every reason to hold work back (ADR 53). Work starts if no row holds it; otherwise it shows the wait of the first row that does. */
 const holds: Readonly<Record<string, Hold>> = {
+  'cluster paused': { ...clusterPause, holds: [...changes, ...remedies, 'maintenance'] },
   gate: { ...gate, holds: ['rollout'], lets: isNewMachine },
-  pause: { ...pause, holds: ['rollout', 'image'], lets: isNewMachine },
+  'rollout paused': { ...rolloutPause, holds: ['rollout', 'image'], lets: isNewMachine },
   cancel: {
     ...cancel,
     holds: ['rollout', 'settings', 'scale'],
@@ -34,6 +36,9 @@ const holds: Readonly<Record<string, Hold>> = {
     holds: ['rollout', 'settings', 'image', 'maintenance'],
     lets: (step) => isNewMachine(step) || (step.purpose === 'settings' && !disturbsCluster(step)),
   },
+  'lost quorum': { ...lostQuorum, holds: changes },
+  'missing host': { ...missingHost, holds: [...changes, 'restart'] },
+  maintenance: { ...maintenance, holds: allButPowerOn },
   step: { ...otherStep, holds: allButPowerOn },
   unread: { ...unread, holds: [...changes, 'maintenance'] },
   data: { ...data, holds: changes, lets: keepsMachine },

@@ -5,7 +5,7 @@ import { isOpen } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { type DatedWait, type Wait, isPostponed } from '../state/wait.ts';
-import { recheckEveryMs, type StepPlan } from './step-plan.ts';
+import { recheckEveryMs, type StepPlan, distinct } from './step-plan.ts';
 import type { Condition } from '../state/conditions.ts';
 
 /**
@@ -31,7 +31,9 @@ export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number):
 
 /** Adds the Machines that wait for an ordered host to the plan, so that the cluster workflow reports them and polls for the hosts. */
 export function withWaits<Plan extends StepPlan>(plan: Plan, waits: readonly Wait[]): Plan {
-  return waits.length === 0 ? plan : { ...plan, waiting: [...plan.waiting, ...waits], recheckMs: plan.recheckMs ?? recheckEveryMs };
+  return waits.length === 0
+    ? plan
+    : { ...plan, waiting: distinct([...plan.waiting, ...waits]), recheckMs: plan.recheckMs ?? recheckEveryMs };
 }
 
 /** After a join, the static Pods of the new Machine usually become Ready within seconds. */

@@ -1,20 +1,16 @@
 import { decideDefragmentation } from '../quorum/decide-defragmentation.ts';
 import { hasNoSpace } from '../quorum/etcd-member.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { runningMaintenanceStep, isMaintenanceStep } from '../state/maintenance.ts';
-import type { Operation } from '../state/operation.ts';
+import { runningMaintenanceStep } from '../state/maintenance.ts';
 import { ownerOfStep } from '../state/operations-of.ts';
 import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
 import type { StepKind } from '../state/step.ts';
-import { windowWaitOf } from '../state/windows.ts';
 import type { PlanFacts } from '../holds/facts.ts';
-import { holdBack, recheckEveryMs, waitForRunning, waitingPlan, type StepPlan } from './step-plan.ts';
+import { recheckEveryMs, waitForRunning, waitingPlan, type StepPlan } from './step-plan.ts';
 
 /** Plans the renewal of certificates. It waits for the control plane's steps, unless the API is down: they may then be waiting for it. */
-export function planRenewal(state: ClusterState, operation: Operation): StepPlan {
+export function planRenewal(state: ClusterState): StepPlan {
   if (runningMaintenanceStep(state) !== undefined) return waitForSteps(state);
-  const window = windowWaitOf(state, operation);
-  if (window !== undefined) return waitingPlan([window], 'the renewal waits for a maintenance window');
   const isDown = state.health?.apiSilentSince !== undefined || state.health?.quorumLost !== undefined;
   return isControlPlaneBusy(state) && !isDown ? waitForSteps(state) : startOnly('RenewCertificates', 'one API server restarts at a time');
 }
@@ -46,18 +42,5 @@ function startOnly(kind: StepKind, reason: string): StepPlan {
 const noPlan = { start: [], waiting: [], reasons: [] };
 
 function waitForEtcd(state: ClusterState, reasons: readonly string[]): StepPlan {
-  return { ...waitingPlan([controlPlaneWait(state, { reasons })], 'etcd is not healthy'), recheckMs: recheckEveryMs };
-}
-
-/**
- * Lets no other operation start a step while a maintenance runs or starts its own, because that interrupts API servers or etcd's members.
- * @param plans plans of the unfinished operations, by the operations' IDs
- */
-export function maintenanceFirst(state: ClusterState, plans: ReadonlyMap<string, StepPlan>): ReadonlyMap<string, StepPlan> {
-  const [starting] = [...plans].find(([, { start }]) => start.some(isMaintenanceStep)) ?? [];
-  const first = runningMaintenanceStep(state)?.operation ?? starting;
-  if (first === undefined) return plans;
-  const reason = `${first} goes first`;
-  const held = waitingPlan([{ subject: state.identity.name, reasons: [reason], cause: { type: 'operation', id: first } }], reason);
-  return new Map([...plans].map(([id, plan]) => [id, id !== first && plan.action === 'start' ? holdBack(plan, held) : plan]));
+  return waitingPlan([controlPlaneWait(state, { reasons })], 'etcd is not healthy');
 }

@@ -4,18 +4,17 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { failingReasons } from '../state/conditions.ts';
 import { hasJoined, joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
-import { beforePatch, machinesToPatch } from '../state/patch.ts';
+import { machinesToPatch } from '../state/patch.ts';
 import { controlPlaneWait, runningSteps, type WantedStep } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
-import { windowWaitOf } from '../state/windows.ts';
 import { stepWarnings } from './cluster-plan.ts';
 import { viewControlPlane } from './plan-facts.ts';
 import type { PlanFacts } from '../holds/facts.ts';
-import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan, startAll, toStepPlan } from './step-plan.ts';
-import { pauseReasons } from '../state/pause-cluster.ts';
+import { waitingPlan, finished, waitForRunning, type StepPlan, startAll, toStepPlan } from './step-plan.ts';
 import { isMadeBy, nextImageUpdate } from '../rollout/host-images.ts';
 import { ownerOf } from '../state/owner.ts';
 import { shortCommit } from '../hosts/host.ts';
+import { findHold } from '../holds/holds.ts';
 
 /**
  * Plans the operating-system update of the next host, once nothing else runs and the control plane is healthy. Health is also checked after
@@ -23,11 +22,6 @@ import { shortCommit } from '../hosts/host.ts';
  */
 export function planPatch(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
   if (runningSteps(state).length > 0) return waitingPlan(waitForRunning(state), 'steps are under way');
-  const other = beforePatch(state);
-  if (other !== undefined) {
-    const reason = `${other.id} goes first`;
-    return waitingPlan([{ subject: state.identity.name, reasons: [reason], cause: { type: 'operation', id: other.id } }], reason);
-  }
   const [machine] = machinesToPatch(state, operation);
   return planNextHost(state, operation, facts, machine && { machine, step: { kind: 'PatchMachine', purpose: 'maintenance', reasons: [] } });
 }
@@ -38,13 +32,10 @@ export function planImageUpdate(state: ClusterState, operation: Operation, facts
   if (update === undefined) return undefined;
   const { machine, commit } = update;
   if (runningSteps(state).length > 0) return waitingPlan(waitForRunning(state), 'steps are under way');
-  const { role, name: subject } = ownerOf(machine);
-  const paused = pauseReasons(state, ownerOf(machine));
-  if (paused.length > 0) {
-    return isMadeBy(operation, machine)
-      ? undefined
-      : waitingPlan([{ subject, role, reasons: paused, person: true }], 'a rollout is paused');
-  }
+  const held = findHold(state, { purpose: 'image', owner: ownerOf(machine), operation });
+  // A scale or a remediation does not wait for the end of a pause.
+  if (held !== undefined)
+    return held.cause?.type === 'pause' && isMadeBy(operation, machine) ? undefined : waitingPlan([held], 'the next host is held');
   const reasons = [`image ${shortCommit(machine.hostImage)} → ${shortCommit(commit)}`];
   return planNextHost(state, operation, facts, { machine, step: { kind: 'UpdateImage', purpose: 'image', brings: commit, reasons } });
 }
@@ -55,13 +46,11 @@ function planNextHost(
   facts: PlanFacts | undefined,
   update: { readonly machine: Machine; readonly step: WantedStep } | undefined,
 ): StepPlan {
-  const window = windowWaitOf(state, operation);
-  if (window !== undefined) return waitingPlan([window], 'the next host waits for a maintenance window');
   if (facts === undefined) {
     return { action: 'observe', start: [], waiting: [], reasons: ["the control plane's health must be checked first"] };
   }
   const held = waitForControlPlane(state, update?.machine, facts);
-  if (held !== undefined) return { ...waitingPlan([held], 'the control plane is not healthy'), recheckMs: recheckEveryMs };
+  if (held !== undefined) return waitingPlan([held], 'the control plane is not healthy');
   if (update === undefined) return finished('no host is left to patch');
   const { machine: next, step } = update;
   const isOnly = next.role === 'control-plane' && joinedControlPlanes(state.machines).length === 1;

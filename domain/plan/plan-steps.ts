@@ -1,15 +1,17 @@
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { hasStage } from '../state/operation-kinds.ts';
-import { operationOfOwner, plannedOperations } from '../state/operations-of.ts';
+import { plannedOperations } from '../state/operations-of.ts';
 import { withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
 import type { Wait } from '../state/wait.ts';
 import type { PlanFacts } from '../holds/facts.ts';
-import { maintenanceFirst } from './plan-maintenance.ts';
 import { planDelete, planStages } from './plan-stages.ts';
-import { holdBack, waitingPlan, finished, waitForRunning, type StepPlan } from './step-plan.ts';
+import { waitingPlan, finished, waitForRunning, type StepPlan } from './step-plan.ts';
 import { planWhileBlocked } from './beside-blocked.ts';
-import { combinePlans } from './side-by-side.ts';
-import type { Operation } from '../state/operation.ts';
+import { combinePlans, planReplacement } from './side-by-side.ts';
+import { type Operation, isDeleting } from '../state/operation.ts';
+import type { Work } from '../holds/hold.ts';
+import { findHold } from '../holds/holds.ts';
+import { followsSpecification } from '../state/operation-kinds.ts';
+import { isMaintenanceStep, runningMaintenanceStep } from '../state/maintenance.ts';
 
 /** Next steps of a cluster, for all its operations together. */
 export type ClusterStepPlan = StepPlan & {
@@ -19,24 +21,40 @@ export type ClusterStepPlan = StepPlan & {
 
 /**
  * Plans the next steps of all unfinished operations.
- * @param awaited control planes and MachineDeployments that are waiting for ordered hosts; their operations start no steps,
- * because the planner counts on the Machines that will get those hosts
+ * @param hostless waits of the control planes and MachineDeployments whose new Machines have no host yet
  */
-export function planSteps(state: ClusterState, facts?: PlanFacts, awaited: readonly Wait[] = []): ClusterStepPlan {
-  const isHeld = ({ id, phase, verb }: Operation): boolean =>
-    phase === 'Running' &&
-    hasStage({ verb }, 'specification') &&
-    awaited.some(
-      ({ subject: name, role = 'worker' }) => state.allocation === undefined || operationOfOwner(state, { role, name })?.id === id,
-    );
-  const held = waitingPlan([], 'hosts are ordered');
+export function planSteps(state: ClusterState, facts?: PlanFacts, hostless: readonly Wait[] = []): ClusterStepPlan {
   const heeded = { ...state, desired: withoutSurgeIfNoHosts(state) };
-  const planOf = (operation: Operation): StepPlan => {
+  const plans = plannedOperations(state).map((operation) => {
     const plan = planOperation(heeded, operation, facts);
-    return isHeld(operation) ? holdBack(plan, held) : plan;
-  };
-  const plans = new Map(plannedOperations(state).map((operation) => [operation.id, planOf(operation)]));
-  return joinPlans(maintenanceFirst(state, plans), state);
+    return { operation, plan: operation.phase === 'Running' ? holdOperation(state, plan, { operation, hostless }) : plan };
+  });
+  const maintaining =
+    runningMaintenanceStep(state)?.operation ?? plans.find(({ plan }) => plan.start.some(isMaintenanceStep))?.operation.id;
+  const held = plans.map(
+    ({ operation, plan }) =>
+      [
+        operation.id,
+        maintaining !== undefined && plan.action === 'start' ? holdOperation(state, plan, { operation, maintaining }) : plan,
+      ] as const,
+  );
+  return joinPlans(new Map(held), state);
+}
+
+/** If the table holds a whole operation, shows only that wait, and starts only what the table lets through. */
+function holdOperation(
+  state: ClusterState,
+  plan: StepPlan,
+  work: Pick<Work, 'hostless' | 'maintaining'> & { readonly operation: Operation },
+): StepPlan {
+  const { operation } = work;
+  // Of a change's work, a replacement is the last to be held.
+  const purpose = isDeleting(operation) ? 'deletion' : followsSpecification(operation) ? 'replacement' : 'maintenance';
+  const wait = findHold(state, { ...work, purpose });
+  if (wait === undefined) return plan;
+  const start = plan.start.filter((step) => findHold(state, { ...work, purpose: step.purpose }) === undefined);
+  const held = waitingPlan([...waitForRunning(state), wait], wait.reasons.join('; '));
+  return { ...held, ...(start.length > 0 && { action: 'start', start }) };
 }
 
 /** @param operations plans of the unfinished operations, by the operations' IDs */
@@ -54,7 +72,7 @@ export function joinPlans(operations: ReadonlyMap<string, StepPlan>, state: Clus
 function planOperation(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
   switch (operation.phase) {
     case 'Running':
-      return planStages(state, operation, facts);
+      return planReplacement(state, operation) ?? planStages(state, operation, facts);
     case 'Undoing':
       return planDelete(state, operation);
     case 'Cancelling':

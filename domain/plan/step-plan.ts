@@ -51,16 +51,13 @@ export function toStepPlan(state: ClusterState, operation: Operation, wanted: re
   if (lanes.some(({ needsFacts }) => needsFacts === true)) {
     return { action: 'observe', start: [], waiting, reasons: ["the cluster's current state must be checked first"] };
   }
-  const soon = waiting.some(({ recheck }) => recheck === true) ? { recheckMs: recheckEveryMs } : {};
   const stuck = lanes.flatMap((lane) => lane.stuck ?? []);
   if (stuck.length > 0 && running.length === 0) return { action: 'stuck', start: [], waiting, reasons: stuck };
   if (running.length === 0 && isLeftToOthers(state, operation, waiting)) {
     return { action: 'finished', start: [], waiting, reasons: ['only a rollout remains, and it is held back'] };
   }
-  if (running.length > 0 || waiting.length > 0) {
-    return { ...waitingPlan([...waitForSteps(state, running), ...waiting], 'steps are under way'), ...soon };
-  }
-  return finished('everything is as desired');
+  const all = [...waitForSteps(state, running), ...waiting];
+  return all.length > 0 ? waitingPlan(all, 'steps are under way') : finished('everything is as desired');
 }
 
 export function distinct(waits: readonly Wait[]): readonly Wait[] {
@@ -84,13 +81,13 @@ export function finished(reason: string): StepPlan {
 }
 
 export function waitingPlan(waiting: readonly Wait[], reason: string): StepPlan {
-  return { action: 'wait', start: [], waiting, reasons: [reason] };
-}
-
-/** Returns the waiting plan `held` in place of `plan`, but keeps the steps of `plan` that switch on a stopped Machine. */
-export function holdBack(plan: StepPlan, held: StepPlan): StepPlan {
-  const start = plan.start.filter(({ purpose }) => purpose === 'power-on');
-  return start.length === 0 ? held : { ...held, action: 'start', start };
+  return {
+    action: 'wait',
+    start: [],
+    waiting,
+    reasons: [reason],
+    ...(waiting.some(({ recheck }) => recheck) && { recheckMs: recheckEveryMs }),
+  };
 }
 
 /** True if the operation may finish although rollouts are pending, because they wait for a person, a window or another operation. */

@@ -10,8 +10,6 @@ export type OperationKind = {
   readonly rank: Rank;
   /** What it brings about: a whole manifest, a number of replicas, the cure of a fault, or a task of its own. */
   readonly goal: 'manifest' | 'replicas' | 'cure' | 'task';
-  /** What keeps it from starting steps. The first that applies decides. */
-  readonly holds: readonly HoldName[];
   /** Its work in order. A stage begins when those before it have finished. */
   readonly stages: readonly [StageName, ...StageName[]];
   /** The step that only this kind runs, and that no other operation takes over. Undefined: it has none. */
@@ -43,8 +41,6 @@ export type OperationKind = {
 const ranks = ['deletion', 'recovery', 'set-up', 'maintenance', 'urgent', 'change', 'background'] as const;
 
 type Rank = (typeof ranks)[number];
-
-export type HoldName = 'pause' | 'lost quorum' | 'other operation';
 
 export type StageName =
   | 'specification'
@@ -79,7 +75,6 @@ const change = {
   scope: 'owners',
   rank: 'change',
   goal: 'task',
-  holds: ['pause', 'lost quorum', 'other operation'],
   stages: ['specification', 'images of new hosts'],
   ownStep: undefined,
   heldRollout: 'leaves',
@@ -105,7 +100,7 @@ const ofCluster = {
   replacesWhileBlocked: false,
 } as const;
 
-const besideChanges = { goal: 'task', holds: ['pause'], heldRollout: 'none', inheritsPlan: false, replacesWhileBlocked: false } as const;
+const besideChanges = { goal: 'task', heldRollout: 'none', inheritsPlan: false, replacesWhileBlocked: false } as const;
 
 const nothingToRestore = { action: 'refuse', reason: 'has no earlier state to restore' } as const;
 
@@ -116,7 +111,6 @@ const kinds = {
     ...ofCluster,
     rank: 'set-up',
     goal: 'manifest',
-    holds: change.holds,
     stages: ['specification', 'images of new hosts', 'resource sets'],
     heldRollout: 'none',
     waysOut: { ...change.waysOut, abort: { action: 'refuse', reason: 'makes a new cluster' }, undo: true },
@@ -178,7 +172,6 @@ const kinds = {
     ...ofCluster,
     rank: 'set-up',
     goal: 'task',
-    holds: change.holds,
     stages: ['specification', 'images of all hosts', 'former data'],
     heldRollout: 'leaves',
     waysOut: { ...change.waysOut, abort: nothingToRestore },
@@ -188,7 +181,6 @@ const kinds = {
     ...ofCluster,
     rank: 'recovery',
     goal: 'task',
-    holds: ['pause'],
     stages: ['specification', 'webhooks', 'images of new hosts', 'resource sets', 'former data'],
     heldRollout: 'leaves',
     waysOut: {
@@ -201,7 +193,6 @@ const kinds = {
     ...ofCluster,
     rank: 'deletion',
     goal: 'task',
-    holds: [],
     stages: ['deletion'],
     heldRollout: 'none',
     waysOut: {
@@ -217,7 +208,6 @@ const kinds = {
     ...ofCluster,
     rank: 'deletion',
     goal: 'task',
-    holds: [],
     stages: ['release'],
     heldRollout: 'none',
     waysOut: {

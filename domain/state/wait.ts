@@ -45,6 +45,8 @@ export type WaitCause =
   | { readonly type: 'window' }
   /** Another operation goes first. */
   | { readonly type: 'operation'; readonly id: string }
+  /** A new Machine has no host yet. */
+  | { readonly type: 'host' }
   /** The planner must read the cluster's volumes and checks first. */
   | { readonly type: 'unread' }
   /** The removal of these Machines would lose data that no person has given up. */

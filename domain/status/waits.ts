@@ -8,27 +8,20 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { hasStage } from '../state/operation-kinds.ts';
 import { type Operation, onFailureOf } from '../state/operation.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { operationOfOwner, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
+import { operationOfOwner, unfinishedOperations } from '../state/operations-of.ts';
 import { describeOwner, type Owner, ownerOfControlPlane } from '../state/owner.ts';
-import { beforePatch, machinesToPatch, openPatch } from '../state/patch.ts';
-import { describePause } from '../state/pause-cluster.ts';
+import { machinesToPatch } from '../state/patch.ts';
 import type { DatedWait } from '../state/wait.ts';
 import { heldRemediations } from './held-remediations.ts';
 import { isMajorityLost, nextForExpired, nextForLost, nextWithoutApiServer, type Seen } from './lost-next.ts';
 import { describeFailures } from './record-failure.ts';
-import { patienceMs, type ExplainedWait, type WaitKind } from '../holds/explained-wait.ts';
+import { patienceMs, type ExplainedWait, type WaitKind, progressMs } from '../holds/explained-wait.ts';
 import { nextForCancelled, waysOutOf } from './ways-out.ts';
 import { explainTicket } from '../state/breakfix.ts';
 import { isReplaceableBeside } from '../plan/beside-blocked.ts';
 import { isStepRunning } from '../state/plan-parts.ts';
 import { explainHolds } from '../holds/holds.ts';
 import { explainRecorded } from '../holds/hold.ts';
-
-/**
- * How long failing preflight checks may delay a control-plane change before users are notified. MachineDeployments use
- * progressDeadlineSeconds instead.
- */
-const progressMs = 10 * 60_000;
 
 /**
  * Returns everything in a cluster that is waiting now: what, why, until when, and the commands that work in this state.
@@ -53,12 +46,11 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
     ...(isFirst ? held : []),
     ...apiWaits(seen, now),
     ...state.operations.filter(({ phase }) => phase === 'Blocked').map((operation) => blockedWait(state, operation)),
-    ...pauseWaits(state),
+    ...ofKind('Paused'),
     ...failureWaits(state),
     ...(isFirst ? [] : held),
     ...driftWaits(state),
     ...ofKind('HeldUp'),
-    ...patchWaits(state),
     ...waitsBehindBlocked(state),
     ...breakfixWaits(state),
     ...ofKind('Cancelled'),
@@ -167,14 +159,6 @@ function waitsForPerson({ steps }: ClusterState, operation: Operation): boolean 
   return onFailureOf(operation) === 'block' || steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Blocked');
 }
 
-/** Returns a Paused wait if the cluster is paused. No notice is sent for it, because a person paused the cluster on purpose. */
-function pauseWaits({ identity, paused }: ClusterState): readonly ExplainedWait[] {
-  if (paused === undefined) return [];
-  const next = [`slipway resume cluster ${identity.name}   (resumes it)`];
-  const reasons = [describePause(paused)];
-  return [{ kind: 'Paused', subject: identity.name, what: 'all new steps of the cluster', reasons, person: true, since: paused.at, next }];
-}
-
 function failureWaits(state: ClusterState): readonly ExplainedWait[] {
   const { failures = [], identity } = state;
   if (failures.length === 0) return [];
@@ -214,14 +198,6 @@ function explainOther(seen: Seen, { reasons, since }: DatedWait, { role }: Owner
       : lookAtApiServer(seen);
   const look = named === undefined ? general : [`slipway describe machine ${named.name}   (shows its conditions)`];
   return { next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) };
-}
-
-/** Returns the wait of a patch that lets another operation finish before it updates the next host. */
-function patchWaits(state: ClusterState): readonly ExplainedWait[] {
-  const [patch, other] = [openPatch(state), beforePatch(state)];
-  if (patch?.phase !== 'Running' || other === undefined || runningStepsOf(state, patch).length > 0) return [];
-  const next = [`slipway cancel ${patch.id}   (patches no more hosts)`];
-  return [{ kind: 'HeldUp', subject: patch.id, what: `operation ${patch.id}`, reasons: [`operation ${other.id} has to end first`], next }];
 }
 
 /** Returns the waits of operations on single Machines that cannot be replaced or removed while their owner's operation is Blocked. */

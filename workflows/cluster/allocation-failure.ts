@@ -49,7 +49,7 @@ export function handleAllocationFailure(inbox: ClusterInbox, error: unknown, { s
 
 export function waitsOf(missing: readonly NamedMachine[], { message }: Evidence): readonly Wait[] {
   const owners = new Map(missing.map(({ role, owner }) => [`${role}/${owner}`, { subject: owner, role }]));
-  return [...owners.values()].map((owner) => ({ ...owner, reasons: [message], recheck: true }));
+  return [...owners.values()].map((owner) => ({ ...owner, cause: { type: 'host' }, reasons: [message], recheck: true }));
 }
 
 export function allocationEvidence(error: unknown, { identity }: ClusterState): Evidence {

@@ -2,12 +2,11 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import { blockOperation, bump, withOperation } from '../../domain/state/update-state.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
-import { describePause, pauseThatHolds } from '../../domain/state/pause-cluster.ts';
 import type { PlanFacts } from '../../domain/holds/facts.ts';
 import { joinPlans, type ClusterStepPlan } from '../../domain/plan/plan-steps.ts';
 import { projectSteps } from '../../domain/plan/project-steps.ts';
 import { followPlan, planChanged, compareOrders, orderOf } from '../../domain/plan/agreed-plan.ts';
-import { holdBack, type StepPlan } from '../../domain/plan/step-plan.ts';
+import type { StepPlan } from '../../domain/plan/step-plan.ts';
 import { chore } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
@@ -18,40 +17,36 @@ const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivit
   summary: 'compare the plan with the approved one',
 });
 
-const lookAgainMs = 5_000;
+/** A plan, the facts that it is based on, and the inbox's count of commands when it was made. */
+export type Planned = { readonly plan: ClusterStepPlan; readonly facts?: PlanFacts; readonly commands: number };
 
 /**
  * Checks that the planned steps follow the plan that the user confirmed. If they do not, no more steps start, and the
  * operation is Blocked until a person decides.
  */
-export async function followAgreed(
-  inbox: ClusterInbox,
-  { plan, facts }: { readonly plan: ClusterStepPlan; readonly facts?: PlanFacts },
-): Promise<ClusterStepPlan> {
+export async function followAgreed(inbox: ClusterInbox, { plan, facts, commands }: Planned): Promise<ClusterStepPlan> {
   if (plan.action !== 'start') return plan;
   const operations = new Map<string, StepPlan>();
   for (const [id, own] of plan.operations) {
-    operations.set(id, own.action === 'start' ? await followOne(inbox, { operation: id, plan: own, facts }) : own);
+    operations.set(id, own.action === 'start' ? await followOne(inbox, { operation: id, plan: own, facts, commands }) : own);
   }
   return joinPlans(operations, inbox.current());
 }
 
-type Own = { readonly operation: string; readonly plan: StepPlan; readonly facts: PlanFacts | undefined };
+type Own = { readonly operation: string; readonly plan: StepPlan; readonly facts: PlanFacts | undefined; readonly commands: number };
 
-async function followOne(inbox: ClusterInbox, { operation, plan, facts }: Own): Promise<StepPlan> {
+async function followOne(inbox: ClusterInbox, { operation, plan, facts, commands }: Own): Promise<StepPlan> {
   // While the operation is Blocked, only replacements of Machines run. They are not part of the confirmed plan, so they are not checked.
   if (currentOperation(inbox.current(), operation)?.phase === 'Blocked') return plan;
-  const { commands } = inbox;
   const checked = await checkAtStart(inbox, operation, facts);
   // The caller drops a plan that a command has outdated, so its steps must not be taken from the confirmed plan.
   if (inbox.commands !== commands) return plan;
   if (checked.action === 'lookAgain') {
     const { reasons } = checked;
-    const state = inbox.current();
-    const waiting = [{ subject: state.identity.name, reasons, recheck: true } as const];
-    const held: StepPlan = { action: 'wait', start: [], waiting, reasons, recheckMs: lookAgainMs };
+    const held = waitingPlan([{ subject: inbox.current().identity.name, reasons, recheck: true }], reasons.join('; '));
     // Still switches on stopped Machines, because `checkAtStart` cannot read Nodes and etcd until the control plane runs.
-    return state.paused === undefined ? holdBack(plan, held) : held;
+    const start = plan.start.filter(({ purpose }) => purpose === 'power-on');
+    return start.length === 0 ? held : { ...held, action: 'start', start };
   }
   if (checked.action === 'stop') return stop(inbox, [operation], checked.reasons);
   const followed = followPlan(inbox.current(), operation, plan.start);
@@ -82,8 +77,6 @@ async function checkAtStart(inbox: ClusterInbox, id: string, seen: PlanFacts | u
   const agreed = uncheckedPlan(now);
   // Reads the operation again, because a command may have changed or superseded it while the cluster was observed.
   if (now?.phase !== 'Running' || agreed === undefined) return go;
-  const paused = pauseThatHolds(state, now);
-  if (paused !== undefined) return { action: 'lookAgain', reasons: [describePause(paused)] };
   const order = orderOf(state.desired, projectSteps(state, id, facts).steps);
   if (order.hash !== agreed.hash) return { action: 'stop', reasons: compareOrders(agreed.lanes, order.lanes) };
   inbox.update((current) => withOperation(current, { ...now, plan: { ...agreed, checked: true } }));

@@ -20,7 +20,7 @@ import { askForHosts, nameReplacements } from './allocate-while-blocked.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { ClusterRecorder } from './cluster-recorder.ts';
 import { lookForGap, remediateWatched } from './watched-time.ts';
-import { followAgreed } from './follow-agreed.ts';
+import { followAgreed, type Planned } from './follow-agreed.ts';
 import type { ShortSteps } from './short-steps.ts';
 import { cancelSteps } from './interrupted-steps.ts';
 import { type SkipSignaller, startSteps } from './start-steps.ts';
@@ -100,10 +100,7 @@ function forgetWhatIsOver(state: ClusterState, facts: PlanFacts | undefined): Cl
 }
 
 /** Plans the cluster's next steps. If the planner needs the live state of Nodes, etcd and infrastructure, reads it and returns it too. */
-async function planWithFacts(
-  inbox: ClusterInbox,
-  awaited: readonly Wait[],
-): Promise<{ readonly plan: ClusterStepPlan; readonly facts?: PlanFacts; readonly commands: number }> {
+async function planWithFacts(inbox: ClusterInbox, awaited: readonly Wait[]): Promise<Planned> {
   const plan = planNow(inbox, undefined, awaited);
   const { allocation } = inbox.current();
   if (plan.action !== 'observe' || allocation === undefined) return { plan, commands: inbox.commands };
