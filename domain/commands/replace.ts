@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
-import { isReplaceableBeside } from '../plan/beside-blocked.ts';
+import { isReplaceableBeside } from '../holds/blocked.ts';
 import { confirmReplacement } from '../signals/well-again.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

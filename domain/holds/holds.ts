@@ -11,6 +11,7 @@ import { check } from './check.ts';
 import { data, unread } from './data.ts';
 import { hook } from './hook.ts';
 import { otherOperation, otherStep, lostQuorum, maintenance, missingHost } from './by-operation.ts';
+import { blocked } from './blocked.ts';
 
 const changes = ['creation', 'rollout', 'settings', 'image', 'scale', 'replacement'] as const;
 const remedies = ['restart', 'power-on'] as const;
@@ -36,6 +37,7 @@ const holds: Readonly<Record<string, Hold>> = {
     holds: ['rollout', 'settings', 'image', 'maintenance'],
     lets: (step) => isNewMachine(step) || (step.purpose === 'settings' && !disturbsCluster(step)),
   },
+  'Blocked operation': { ...blocked, holds: changes },
   'lost quorum': { ...lostQuorum, holds: changes },
   'missing host': { ...missingHost, holds: [...changes, 'restart'] },
   maintenance: { ...maintenance, holds: allButPowerOn },

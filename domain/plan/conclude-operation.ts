@@ -15,7 +15,7 @@ import { touchesOwner, withScopeOf, includesOwner, type Scope } from '../state/s
 import { lacksMachines } from './name-machines.ts';
 import type { ClusterStepPlan } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
-import { noSafeStepError } from './beside-blocked.ts';
+import { noSafeStepError } from '../holds/blocked.ts';
 import { continueInWindow } from './decide-windows.ts';
 
 /** Updates the phase of each operation according to the planner's result for it. Returns the same cluster state if nothing changes. */

@@ -2,11 +2,11 @@ import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { controlPlanesOf, hasJoined, isStaying, type Machine, mayHaveJoined, isUntouched } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
-import { isStepRunning, runningSteps, type PlannedSurge, type WantedStep } from '../state/plan-parts.ts';
+import { isStepRunning, type PlannedSurge, type WantedStep } from '../state/plan-parts.ts';
 import { type Wait, isPostponed } from '../state/wait.ts';
 import { etcdStuckReasons, etcdToBeSeen } from '../rollout/etcd-versions.ts';
 import { publishedBefore, wantedPublished } from '../rollout/published.ts';
-import { outdatedControlPlanes, type Outdated, areAddonsBehind } from '../rollout/rollout-turn.ts';
+import { outdatedControlPlanes, type Outdated, areAddonsBehind, isConfigBehind } from '../rollout/rollout-turn.ts';
 import { nextVersion, wantedTemplates } from '../rollout/wanted-templates.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from '../rollout/upgrade-way.ts';
 import { controlPlaneTemplate, type MachineTemplate } from '../rollout/machine-template.ts';
@@ -112,18 +112,13 @@ function changesVersion(upgrades: readonly WantedStep[] = []): boolean {
  * it from the cluster there. A held rollout uploads nothing, unless a replacement creates such a Machine.
  */
 export function planUploadConfig(state: ClusterState, { outdated, heldUp, upgrades }: ControlPlaneRollout): WantedStep | undefined {
-  if (state.published === undefined && outdatedControlPlanes(state).size === 0) return undefined;
-  const { config } = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
-  // A running upload may be writing an outdated kubeadm configuration. Planning another upload keeps Machines from joining until the
-  // running upload has ended.
-  const isUnderWay = runningSteps(state).some(({ kind }) => kind === 'UploadConfig');
-  if (publishedBefore(state).config === config && !isUnderWay) return undefined;
-  if (templateWhileHeld(state) !== undefined) return undefined;
+  if (!isConfigBehind(state) || templateWhileHeld(state) !== undefined) return undefined;
   if (heldUp !== undefined && controlPlanesOf(state.machines).every(mayHaveJoined)) return undefined;
   const { olderEtcd, reasons } = nextVersion(state);
   const reader = changesVersion(upgrades)
     ? 'kubeadm upgrade reads the version from this configuration'
     : 'Machines with the new template read this configuration when they join';
+  const { config } = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
   const purpose = outdated.size > 0 || upgrades !== undefined ? 'rollout' : 'settings';
   return { kind: 'UploadConfig', purpose, brings: config, reasons: [...(olderEtcd === true ? reasons : []), reader] };
 }

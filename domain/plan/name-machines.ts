@@ -3,13 +3,17 @@ import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } fr
 import { nameMachine } from '../../api/machine-naming.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, nameAlphabet, type Machine, type MachineRole } from '../state/machine.ts';
-import { machinesOf, findDesired, type Owner } from '../state/owner.ts';
+import { machinesOf, findDesired, type Owner, mapOwners } from '../state/owner.ts';
 import type { PlannedSurge } from '../state/plan-parts.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
 import type { Outdated } from '../rollout/rollout-turn.ts';
 import { wantedTemplates } from '../rollout/wanted-templates.ts';
 import { controlPlaneDomains, nextFailureDomains } from '../scale/failure-domains.ts';
 import type { MachineTemplate } from '../rollout/machine-template.ts';
+import { operationOfOwner } from '../state/operations-of.ts';
+import { replicasToRestore } from '../holds/blocked.ts';
+import { roomInRecovery } from '../recovery/plan-recovery.ts';
+import { withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
 
 /** A Machine to create, with its name. It has no address yet. */
 export type NamedMachine = Pick<
@@ -99,4 +103,18 @@ function countMissing({ replicas, rollout = {}, role }: Wanted, peers: readonly 
   const { maxSurge } = resolveAmounts(replicas, rollout);
   const room = role === 'worker' || maxSurge === 0 ? replicas + maxSurge - peers.length : missing;
   return Math.max(0, Math.min(missing, room));
+}
+
+/**
+ * Returns the desired specification with replicas capped at the number of Machines that may be allocated now. A control plane or
+ * MachineDeployment gets 0 unless its operation is in the given phase.
+ */
+export function replicasToName(state: ClusterState, phase: 'Running' | 'Blocked'): DesiredCluster {
+  return mapOwners(withoutSurgeIfNoHosts(state), (wanted, owner) => {
+    const operation = operationOfOwner(state, owner);
+    if (operation?.phase !== phase) return { ...wanted, replicas: 0 };
+    const replicas =
+      phase === 'Running' ? Math.min(wanted.replicas, roomInRecovery(state, owner)) : replicasToRestore(state, operation, owner);
+    return replicas === wanted.replicas ? wanted : { ...wanted, replicas: replicas ?? 0 };
+  });
 }

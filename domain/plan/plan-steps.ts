@@ -5,13 +5,13 @@ import type { Wait } from '../state/wait.ts';
 import type { PlanFacts } from '../holds/facts.ts';
 import { planDelete, planStages } from './plan-stages.ts';
 import { waitingPlan, finished, waitForRunning, type StepPlan } from './step-plan.ts';
-import { planWhileBlocked } from './beside-blocked.ts';
 import { combinePlans, planReplacement } from './side-by-side.ts';
 import { type Operation, isDeleting } from '../state/operation.ts';
 import type { Work } from '../holds/hold.ts';
 import { findHold } from '../holds/holds.ts';
-import { followsSpecification } from '../state/operation-kinds.ts';
+import { followsSpecification, hasStage } from '../state/operation-kinds.ts';
 import { isMaintenanceStep, runningMaintenanceStep } from '../state/maintenance.ts';
+import { planLife } from './lifecycle.ts';
 
 /** Next steps of a cluster, for all its operations together. */
 export type ClusterStepPlan = StepPlan & {
@@ -77,8 +77,15 @@ function planOperation(state: ClusterState, operation: Operation, facts: PlanFac
       return planDelete(state, operation);
     case 'Cancelling':
       return waitingPlan(waitForRunning(state), 'the operation is being cancelled');
-    case 'Blocked':
-      return planWhileBlocked(state, operation, facts);
+    case 'Blocked': {
+      const plan = hasStage(operation, 'specification') ? planLife(state, operation, facts) : finished('');
+      // The operation shows its failure. Of its waits, only those of replacements count, which the workflow has to poll.
+      const held = waitingPlan(
+        plan.waiting.filter(({ recheck }) => recheck),
+        'blocked until a person decides',
+      );
+      return plan.action === 'start' || plan.action === 'observe' ? { ...plan, waiting: held.waiting } : held;
+    }
     case 'Cancelled':
     case 'Undone':
     case 'Failed':

@@ -131,11 +131,11 @@ const joining = allStepKinds.filter(
  * True while the Machine is being created, joined, restarted or upgraded. Its removal waits, because an interrupted
  * kubeadm leaves more to clean up.
  */
-export function isBusyJoining(state: ClusterState, machine: Pick<Machine, 'name'>): boolean {
+function isBusyJoining(state: ClusterState, machine: Pick<Machine, 'name'>): boolean {
   return isStepRunning(state, machine, joining);
 }
 
-export function removeLeaving({ name: machine, deletion }: Machine): WantedStep {
+function removeLeaving({ name: machine, deletion }: Machine): WantedStep {
   if (deletion === undefined) return { kind: 'RemoveMachine', purpose: 'scale', machine, reasons: ['its removal had begun'] };
   const reason = `${deletion.actor} requested its removal${deletion.reason === undefined ? '' : `: ${deletion.reason}`}`;
   return { kind: 'RemoveMachine', purpose: 'replacement', machine, reasons: [reason] };

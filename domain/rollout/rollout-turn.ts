@@ -12,6 +12,7 @@ import { isOlder } from '../version/oldest-version.ts';
 import { ownerOfControlPlane, machinesOf } from '../state/owner.ts';
 import { isOutsideWindow, windowWait } from '../state/windows.ts';
 import { pauseOf } from '../state/pause-cluster.ts';
+import { runningSteps } from '../state/plan-parts.ts';
 
 /** Reasons for replacement, by name, for the outdated Machines of one control plane or MachineDeployment. */
 export type Outdated = ReadonlyMap<string, readonly string[]>;
@@ -105,4 +106,11 @@ function needsNewer({ machines }: ClusterState, { version }: DesiredMachineDeplo
 export function areAddonsBehind(state: ClusterState): boolean {
   if (state.published === undefined || outdatedControlPlanes(state).size > 0) return false;
   return state.published.addons !== wantedPublished(state.desired, wantedTemplates(state).controlPlane).addons;
+}
+
+/** True if kubeadm's configuration in the cluster is not that of new control planes. A running upload may be writing an outdated one. */
+export function isConfigBehind(state: ClusterState): boolean {
+  if (state.published === undefined && outdatedControlPlanes(state).size === 0) return false;
+  const { config } = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
+  return publishedBefore(state).config !== config || runningSteps(state).some(({ kind }) => kind === 'UploadConfig');
 }

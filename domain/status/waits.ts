@@ -8,7 +8,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { hasStage } from '../state/operation-kinds.ts';
 import { type Operation, onFailureOf } from '../state/operation.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { operationOfOwner, unfinishedOperations } from '../state/operations-of.ts';
+import { operationOfOwner } from '../state/operations-of.ts';
 import { describeOwner, type Owner, ownerOfControlPlane } from '../state/owner.ts';
 import { machinesToPatch } from '../state/patch.ts';
 import type { DatedWait } from '../state/wait.ts';
@@ -18,8 +18,6 @@ import { describeFailures } from './record-failure.ts';
 import { patienceMs, type ExplainedWait, type WaitKind, progressMs } from '../holds/explained-wait.ts';
 import { nextForCancelled, waysOutOf } from './ways-out.ts';
 import { explainTicket } from '../state/breakfix.ts';
-import { isReplaceableBeside } from '../plan/beside-blocked.ts';
-import { isStepRunning } from '../state/plan-parts.ts';
 import { explainHolds } from '../holds/holds.ts';
 import { explainRecorded } from '../holds/hold.ts';
 
@@ -51,7 +49,6 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
     ...(isFirst ? [] : held),
     ...driftWaits(state),
     ...ofKind('HeldUp'),
-    ...waitsBehindBlocked(state),
     ...breakfixWaits(state),
     ...ofKind('Cancelled'),
   ];
@@ -198,20 +195,6 @@ function explainOther(seen: Seen, { reasons, since }: DatedWait, { role }: Owner
       : lookAtApiServer(seen);
   const look = named === undefined ? general : [`slipway describe machine ${named.name}   (shows its conditions)`];
   return { next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) };
-}
-
-/** Returns the waits of operations on single Machines that cannot be replaced or removed while their owner's operation is Blocked. */
-function waitsBehindBlocked(state: ClusterState): readonly ExplainedWait[] {
-  return unfinishedOperations(state).flatMap(({ id, phase, scope: [part] = [] }) => {
-    const machine = state.machines.find(({ name }) => name === part?.machine);
-    const other = part && operationOfOwner(state, part);
-    if (phase !== 'Running' || machine?.deletion === undefined || other?.phase !== 'Blocked') return [];
-    if (isReplaceableBeside(state, other, machine) || isStepRunning(state, machine, ['RemoveMachine'])) return [];
-    const reasons = [`operation ${other.id} is Blocked, and has to go on first`];
-    return [
-      { kind: 'HeldUp', subject: id, what: `the removal of Machine ${machine.name}`, reasons, person: true, next: waysOutOf(state, other) },
-    ];
-  });
 }
 
 function breakfixWaits(state: ClusterState): readonly ExplainedWait[] {

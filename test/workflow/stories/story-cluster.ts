@@ -8,10 +8,10 @@ import { Judge } from './judge.ts';
 import { checkedObject, type Manifest, plainManifest } from './manifest.ts';
 import { plannedOperations } from '../../../domain/state/operations-of.ts';
 import { isStopped } from '../../../domain/state/operation.ts';
-import { isDeepStrictEqual } from 'node:util';
 import { planChangedError } from '../../../domain/plan/agreed-plan.ts';
-import { noSafeStepError } from '../../../domain/plan/beside-blocked.ts';
+import { noSafeStepError } from '../../../domain/holds/blocked.ts';
 import { withData, without } from './world.ts';
+import { isDeepStrictEqual } from 'node:util';
 
 /** How long a cluster may lack a workflow. */
 const unmanagedMs = 30_000;

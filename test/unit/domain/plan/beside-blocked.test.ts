@@ -5,9 +5,8 @@ import { currentOperation, type ClusterState } from '../../../../domain/state/cl
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import { markToGo } from '../../../../domain/commands/replace.ts';
 import type { Machine, MachinePhase } from '../../../../domain/state/machine.ts';
-import { nameMissingMachines } from '../../../../domain/plan/name-machines.ts';
+import { nameMissingMachines, replicasToName } from '../../../../domain/plan/name-machines.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
-import { replicasToName } from '../../../../domain/plan/beside-blocked.ts';
 import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts';
 import type { Step, StepKind } from '../../../../domain/state/step.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
@@ -163,7 +162,7 @@ describe('replacing Machines while another operation is Blocked', () => {
     },
   ];
   test.each(rows)('while another operation is Blocked: $name', ({ state, start = [], names = [] }) => {
-    expect(starts(state)).toEqual(start);
+    expect(starts(state).toSorted()).toEqual(start.toSorted());
     expect(named(state)).toEqual(names);
   });
 

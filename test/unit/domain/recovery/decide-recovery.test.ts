@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { revisionBump } from '../../../../domain/kubeadm/restore-data.ts';
-import { replicasToName } from '../../../../domain/plan/beside-blocked.ts';
+import { replicasToName } from '../../../../domain/plan/name-machines.ts';
 import { type RecoverySurvey, decideRecovery } from '../../../../domain/recovery/decide-recovery.ts';
 import { specificationThatRan } from '../../../../domain/recovery/restorable.ts';
 import { controlPlaneTemplate } from '../../../../domain/rollout/machine-template.ts';
