@@ -89,6 +89,9 @@ export class NoWorkerError extends CliError {
   readonly kind = 'noWorker';
 }
 
+/** Thrown if a worker polls, but has not answered in time. Other requests may still work. */
+export class WorkerTooSlowError extends NoWorkerError {}
+
 export class SetupError extends CliError {
   readonly kind = 'setup';
 }

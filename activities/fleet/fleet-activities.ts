@@ -3,7 +3,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { compareManifest, type Comparison, whyUnfinished } from '../../domain/fleet/fleet-plan.ts';
 import { type FleetState, membersOf } from '../../domain/fleet/fleet-state.ts';
-import { judgeHealth, judgeState, unmanaged, type Verdict } from '../../domain/fleet/judge-member.ts';
+import { judgeHealth, judgeState, unmanaged, type Verdict, type Expected, isTakenBack } from '../../domain/fleet/judge-member.ts';
 import type { WatchResult } from '../../domain/fleet/record-progress.ts';
 import type { Uptime } from '../watch/uptime.ts';
 import { operationKind } from '../../domain/state/operation-kinds.ts';
@@ -50,10 +50,10 @@ export function createFleetActivities({ store, records, clusters, findResting, r
     return state && { ...state, unfinished: whyUnfinished(summarizeCluster(state)) };
   };
 
-  const judge = async (name: string, since: number, specification?: string): Promise<Verdict> => {
+  const judge = async (name: string, since: number, expected?: Expected): Promise<Verdict> => {
     const state = await clusters.find(name);
     if (state === undefined && (await records.findByName(name)) !== undefined) return unmanaged;
-    const verdict = judgeState(state, since, specification);
+    const verdict = judgeState(state, since, expected);
     if (verdict !== undefined || state?.allocation === undefined) return verdict ?? { action: 'changing', reasons: [] };
     const { identity, allocation, machines, desired } = state;
     const [observation, facts] = await Promise.all([
@@ -63,10 +63,11 @@ export function createFleetActivities({ store, records, clusters, findResting, r
     return judgeHealth(state, observation, facts?.checks ?? [], now());
   };
 
-  const seemsHealthy = async (name: string, since: number, specification?: string): Promise<boolean> => {
+  const seemsHealthy = async (name: string, since: number, expected?: Expected): Promise<boolean> => {
     const resting = await readResting(name);
     if (resting?.isHealthy !== true || resting.record.desired.checks !== undefined) return false;
-    if (!hasSpecification(resting.record.desired, specification)) return false;
+    const { desired, standing } = resting.record;
+    if (!hasSpecification(desired, expected?.specification) || isTakenBack({ desired, ...standing }, expected?.replicas)) return false;
     return resting.summary.operations.every(
       ({ phase, verb, startedAt }) => phase !== 'Blocked' && (operationKind({ verb }).goal !== 'cure' || Date.parse(startedAt) < since),
     );

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { defined } from '../../api/defined.ts';
 import type { MemberProgress } from '../../domain/fleet/fleet-state.ts';
-import { judgeUnseen, progressAfter, type Verdict } from '../../domain/fleet/judge-member.ts';
+import { judgeUnseen, progressAfter, type Verdict, type Expected } from '../../domain/fleet/judge-member.ts';
 import type { MemberReport, WatchResult } from '../../domain/fleet/record-progress.ts';
 import { longestGapMs } from '../../domain/state/watched-time.ts';
 import type { Uptime } from '../watch/uptime.ts';
@@ -14,8 +14,8 @@ export type WatchRequest = {
   /** Names of the Healthy clusters. */
   readonly healthy: readonly string[];
   readonly others: readonly (MemberProgress & { readonly name: string })[];
-  /** The hash that each cluster's specification must have, by name. */
-  readonly specifications?: Readonly<Record<string, string>>;
+  /** What each cluster must still have, by name. */
+  readonly expected?: Readonly<Record<string, Expected>>;
   /** When to look at all clusters a last time, and return. */
   readonly soakEnd?: number;
   /** End of the last gap in watching that the fleet has recorded. */
@@ -25,9 +25,9 @@ export type WatchRequest = {
 };
 
 type Looks = {
-  readonly judge: (name: string, since: number, specification?: string) => Promise<Verdict>;
+  readonly judge: (name: string, since: number, expected?: Expected) => Promise<Verdict>;
   /** True if the worker's health watch has found nothing wrong with the cluster, and it has no checks. Needs no answer from its workflow. */
-  readonly seemsHealthy: (name: string, since: number, specification?: string) => Promise<boolean>;
+  readonly seemsHealthy: (name: string, since: number, expected?: Expected) => Promise<boolean>;
   /** Persists when a fleet's clusters were last watched, so that the next call can measure a gap, whichever worker runs it. */
   readonly lastWatched: {
     readonly load: (fleet: string) => Promise<number | undefined>;
@@ -48,15 +48,15 @@ export function createMemberWatch({ judge, seemsHealthy, lastWatched, uptime, no
 
   const look = async (
     member: WatchRequest['others'][number],
-    { since, specifications = {}, watchedSince }: WatchRequest,
+    { since, expected = {}, watchedSince }: WatchRequest,
     isLast: boolean,
     signal: AbortSignal,
   ): Promise<{ readonly reports: readonly MemberReport[]; readonly isInDoubt: boolean }> => {
     const { name, phase } = member;
-    const isQuiet = phase === 'Healthy' && !isLast && (await seemsHealthy(name, since, specifications[name]));
+    const isQuiet = phase === 'Healthy' && !isLast && (await seemsHealthy(name, since, expected[name]));
     const verdict = isQuiet
       ? undefined
-      : await judge(name, since, specifications[name]).catch((error: unknown) => judgeUnseen(scrub(String(error))));
+      : await judge(name, since, expected[name]).catch((error: unknown) => judgeUnseen(scrub(String(error))));
     signal.throwIfAborted();
     // An operation that has run for an hour, or waits for a window, need not be asked about every second.
     const pauseMs = phase === 'Healthy' ? healthyPauseMs : Math.min(healthyPauseMs, (now() - member.since) / 20);

@@ -3,9 +3,9 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
-import { workflowTypes, controlTaskQueue } from '../../workflows/contracts/contracts.ts';
+import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { ClusterUnreadableError, NotFoundError, onlyFor, NoWorkerError } from '../errors.ts';
+import { ClusterUnreadableError, NotFoundError, onlyFor, NoWorkerError, CliError, WorkerTooSlowError } from '../errors.ts';
 import { explainFailedQuery, noSingleCluster } from './cluster-failures.ts';
 import { translateFailure } from './failures.ts';
 import { withDeadline, type TemporalSession } from './session.ts';
@@ -15,7 +15,7 @@ import { tooSlow } from './no-answer.ts';
  * Fetches the state of a cluster from its workflow.
  * @throws NotFoundError if no such cluster is managed; ClusterUnreadableError if its workflow fails
  */
-export async function fetchCluster(session: TemporalSession, name: string): Promise<ClusterState> {
+export async function fetchCluster(session: TemporalSession, name: string, attempts = queryAttempts): Promise<ClusterState> {
   for (let attempt = 1; ; attempt += 1) {
     const askedAt = Date.now();
     try {
@@ -24,7 +24,7 @@ export async function fetchCluster(session: TemporalSession, name: string): Prom
       const explained = await explainFailedQuery(session, name, error);
       if (!(explained instanceof NoWorkerError) || !(await hasPolledSince(session, askedAt))) throw explained;
       // The worker is there, but busy, as when it replays histories after its start.
-      if (attempt === queryAttempts) throw tooSlow({ session }, error);
+      if (attempt === attempts) throw tooSlow({ session, where: `workflow ${clusterWorkflowId(name)}` }, error);
     }
   }
 }
@@ -65,34 +65,47 @@ async function listEntries(session: TemporalSession): Promise<readonly Entry[]> 
 
 /** Returns all managed clusters sorted by name. Leaves out clusters that end during the query. */
 export async function listClusters(session: TemporalSession): Promise<readonly ClusterSummary[]> {
-  return findClusters(session, () => true);
+  return findClusters(session);
 }
 
 /**
- * Returns the clusters for which `matches` is true. Only busy clusters are queried; idle ones are read from Temporal's workflow list. An
- * unreadable cluster causes a warning, or an error if no other cluster matches.
+ * Returns the clusters for which `matches` is true, or all. Only busy clusters are queried; idle ones are read from Temporal's workflow list.
+ * An unreadable or slow cluster causes a warning, or an error if no other cluster matches.
  */
 export async function findClusters(
   session: TemporalSession,
-  matches: (summary: ClusterSummary) => boolean,
+  matches?: (summary: ClusterSummary) => boolean,
 ): Promise<readonly ClusterSummary[]> {
   const entries = await listEntries(session);
-  const answers = await Promise.all(entries.map(async ({ name, summary }) => summary ?? askForSummary(session, name)));
-  const unread = answers.filter((answer) => answer instanceof ClusterUnreadableError);
-  const found = answers.flatMap((answer) =>
-    answer === undefined || answer instanceof ClusterUnreadableError || !matches(answer) ? [] : [answer],
+  const pick = (answers: readonly Answer[]) =>
+    answers.flatMap((answer) => (answer === undefined || answer instanceof CliError || matches?.(answer) === false ? [] : [answer]));
+  const early = await Promise.all(entries.map(async ({ name, summary }) => summary ?? askForSummary(session, name, 1)));
+  // A search that has found its cluster waits no longer for the others.
+  const isFound = matches !== undefined && pick(early).length > 0;
+  const answers = await Promise.all(
+    entries.map(async ({ name }, index) =>
+      early[index] instanceof WorkerTooSlowError && !isFound ? askForSummary(session, name, queryAttempts - 1) : early[index],
+    ),
   );
-  const [first] = unread;
+  const unread = answers.filter((answer) => answer instanceof CliError);
+  const [found, [first]] = [pick(answers), unread];
   if (found.length === 0 && first !== undefined) throw first;
-  for (const { facts } of unread) session.reporter.warning(facts.what);
+  for (const [index, answer] of answers.entries()) {
+    if (answer instanceof WorkerTooSlowError)
+      session.reporter.warning(`cluster ${entries[index]?.name} did not answer in time, and is left out`);
+    else if (answer instanceof CliError) session.reporter.warning(answer.facts.what);
+  }
   return found;
 }
 
-async function askForSummary(session: TemporalSession, name: string): Promise<ClusterSummary | ClusterUnreadableError | undefined> {
-  return findCluster(session, name).then(
-    (state) => state && summarizeCluster(state),
-    onlyFor(ClusterUnreadableError, (error) => error),
-  );
+type Answer = ClusterSummary | CliError | undefined;
+
+async function askForSummary(session: TemporalSession, name: string, attempts: number): Promise<Answer> {
+  return fetchCluster(session, name, attempts).then(summarizeCluster, (error: unknown) => {
+    if (error instanceof ClusterUnreadableError || error instanceof WorkerTooSlowError) return error;
+    if (error instanceof NotFoundError) return undefined;
+    throw error;
+  });
 }
 
 /**

@@ -1,4 +1,4 @@
-import { NoWorkerError, type ErrorFacts, TemporalUnreachableError } from '../errors.ts';
+import { NoWorkerError, type ErrorFacts, TemporalUnreachableError, WorkerTooSlowError } from '../errors.ts';
 import { findProxy, hostOf } from './proxies.ts';
 import type { TemporalTarget } from './target.ts';
 
@@ -26,29 +26,20 @@ export function noWorker(attempt: Attempt, cause?: unknown): NoWorkerError {
 }
 
 /** Returns the error for a request that timed out although a worker is polling. The worker is stuck or cannot replay the workflow. */
-export function tooSlow(attempt: Attempt, cause: unknown): NoWorkerError {
-  return notYet(attempt, {
-    what: 'the worker did not answer in time',
-    next: ["slipway status   (with -o yaml, shows the path of the worker's log)", 'slipway down, then slipway up'],
-    cause,
-  });
+export function tooSlow(attempt: Attempt, cause: unknown): WorkerTooSlowError {
+  const next = ["slipway status   (with -o yaml, shows the path of the worker's log)", 'slipway down, then slipway up'];
+  return new WorkerTooSlowError(notYet(attempt, { what: 'the worker did not answer in time', next, cause }));
 }
 
 /** Returns the error for too many waiting updates. Temporal accepts only ten for each workflow (history.maxInFlightUpdates). */
 export function tooMany(attempt: Attempt, cause: unknown): NoWorkerError {
-  return notYet(attempt, {
-    what: 'Temporal accepts no more requests for now, because too many are waiting for an answer',
-    next: ['slipway status   (shows whether the worker is healthy)', 'run the same command again in a minute'],
-    cause,
-  });
+  const next = ['slipway status   (shows whether the worker is healthy)', 'run the same command again in a minute'];
+  const what = 'Temporal accepts no more requests for now, because too many are waiting for an answer';
+  return new NoWorkerError(notYet(attempt, { what, next, cause }));
 }
 
-function notYet(attempt: Attempt, facts: Pick<ErrorFacts, 'what' | 'next' | 'cause'>): NoWorkerError {
-  return new NoWorkerError({
-    ...facts,
-    where: whereOf(attempt),
-    unchanged: attempt.unanswered ?? attempt.unchanged ?? 'clusters keep running',
-  });
+function notYet(attempt: Attempt, facts: Pick<ErrorFacts, 'what' | 'next' | 'cause'>): ErrorFacts {
+  return { ...facts, where: whereOf(attempt), unchanged: attempt.unanswered ?? attempt.unchanged ?? 'clusters keep running' };
 }
 
 function whereOf({ where, session: { target } }: Pick<Attempt, 'where' | 'session'>): string {

@@ -8,7 +8,7 @@ import { mapOwners } from '../state/owner.ts';
 import { mayReach } from './check-rollout.ts';
 import { scheduleConflicts, withoutTakenOver } from './schedule.ts';
 import { planChangedError } from '../plan/agreed-plan.ts';
-import { continuesBeside, startOperation } from '../state/accept-command.ts';
+import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';
 import { mergeApply, type ApplyConflict, type MergedApply } from './merge-apply.ts';
@@ -23,6 +23,7 @@ import { checkGrowth } from './check-growth.ts';
 import { accept, operationFor, refuse, refuseStale, type Caller, type Decision } from './command.ts';
 import { checkEncryption, settleSafeguards } from './settle-safeguards.ts';
 import { goOn } from './go-on.ts';
+import { isRollout, operationKind } from '../state/operation-kinds.ts';
 
 export type ApplyRequest = Caller & {
   /** The validated specification of the cluster, with its secrets replaced by references. */
@@ -169,14 +170,13 @@ function takeOverFields(state: ClusterState, { desired: manifest, askedAt }: App
 }
 
 /**
- * Starts one new operation that continues all stopped ones, with the verb of the newest. If that is a scale or repair beside a cancelled
- * rollout, it uses the rollout's verb, because a scale or repair would leave the rollout cancelled.
+ * Starts one new operation that continues all stopped ones. It takes the verb of the one that does most, because a scale or a replacement
+ * would leave a rollout, images of hosts or ClusterResourceSets unfinished.
  */
 function resumeStopped(state: ClusterState, request: ApplyRequest, now: number): ClusterState {
   const { actor, reason, onFailureByDefault } = request;
   const stopped = unfinishedOperations(state).filter(({ phase }) => phase !== 'Running');
-  const newest = stopped.at(-1);
-  const resumed = newest && (stopped.findLast((each) => continuesBeside(state, each, newest.verb)) ?? newest);
+  const resumed = stopped.findLast((each) => operationKind(each).goal === 'manifest') ?? stopped.findLast(isRollout) ?? stopped.at(-1);
   // Without --on-failure, keeps the stopped operation's setting. The default without a terminal is `undo`, which could delete a cluster
   // that was retained after a failed create and is now in use.
   const onFailure = onFailureByDefault === true ? (resumed?.onFailure ?? 'block') : request.onFailure;

@@ -1,15 +1,15 @@
 import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { addonsHash, publishedBefore } from '../rollout/published.ts';
+import { addonsHash, publishedBefore, wantedPublished } from '../rollout/published.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { continuesBeside, startOperation, type OperationStart } from '../state/accept-command.ts';
-import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import { currentOperation, type ClusterState, isInitialized } from '../state/cluster-state.ts';
 import { type OperationVerb, followsSpecification, hasRank, operationKind, isRollout } from '../state/operation-kinds.ts';
 import { storedName } from './merge-apply.ts';
 import type { AgreedPlan, Operation } from '../state/operation.ts';
 import { unfinishedOperations, cancelOf, ownerOfStep } from '../state/operations-of.ts';
-import { ownerOfControlPlane, findDesired, type Owner, kindOf, describeOwner } from '../state/owner.ts';
+import { ownerOfControlPlane, findDesired, type Owner, kindOf, describeOwner, findOwner } from '../state/owner.ts';
 import { pendingRecovery } from '../state/recovery.ts';
 import { includesScope, touchesOwner, type Scope, includesOwner } from '../state/scope.ts';
 import { bump } from '../state/update-state.ts';
@@ -17,6 +17,9 @@ import { refuse, type Refusal } from './command.ts';
 import { findHandOvers } from '../plan/hand-over.ts';
 import { rememberParts } from '../rollout/template-parts.ts';
 import { beginMove } from '../rollout/endpoint-move.ts';
+import { canonicalHash } from '../rollout/canonical-hash.ts';
+import { runningSteps } from '../state/plan-parts.ts';
+import { templateHash } from '../rollout/machine-template.ts';
 
 export type ChangeRequest = Omit<OperationStart, 'verb' | 'scope' | 'unpatched'>;
 
@@ -141,13 +144,29 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
     ...(stillSkipped.length === 0 ? {} : { skipped: stillSkipped }),
     ...words,
     ...beginMove(state, desired),
-    machines: rememberParts(state.machines, state.desired, desired),
-    published,
+    ...(hasNoCluster(state)
+      ? withNewSettings(state, desired)
+      : { machines: rememberParts(state.machines, state.desired, desired), published }),
     desired,
     addonsReady: state.addonsReady && addonsHash(desired) === addonsHash(state.desired),
     revision: state.revision + 1,
     ...wholeBefore(state),
   });
+}
+
+/** True if no `kubeadm init` has succeeded or runs, so that there is no cluster whose settings could differ from the manifest. */
+function hasNoCluster(state: ClusterState): boolean {
+  return state.phase !== 'Provisioned' && state.recovery === undefined && !isInitialized(state) && runningSteps(state).length === 0;
+}
+
+/** Gives the Machines of a failed create the new settings, which their next bootstrap writes. Another version or machine needs a new one. */
+function withNewSettings({ machines }: ClusterState, desired: DesiredCluster): Pick<ClusterState, 'machines' | 'published'> {
+  const renewed = machines.map((machine) => {
+    const { version, infrastructure } = findOwner(desired, machine) ?? {};
+    const fits = version === machine.version && canonicalHash(infrastructure) === canonicalHash(machine.infrastructure);
+    return fits ? { ...machine, ...defined({ template: templateHash(desired, machine) }) } : machine;
+  });
+  return { machines: renewed, published: wantedPublished(desired, desired.controlPlane) };
 }
 
 /** Returns the specification and settings that an abort restores: the latest that were fully rolled out. */

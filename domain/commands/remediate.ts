@@ -3,7 +3,7 @@ import { whyIrreplaceable } from '../network/only-address.ts';
 import { keepMachine } from '../steps/take-back.ts';
 import { replacementsBefore } from '../remediation/attempts.ts';
 import { decideLateStart, decideRemediation, isRemediable, mayRemediate } from '../remediation/decide-remediation.ts';
-import { endRemediation, replaceRemediation } from '../state/record-remediation.ts';
+import { endRemediation, replaceRemediation, expireRestarts } from '../state/record-remediation.ts';
 import { lateStarts } from '../remediation/late-starts.ts';
 import { expireAlerts } from '../signals/alerts.ts';
 import { machinesToRemediate, signalsOf, type SeenSignal } from '../signals/signals.ts';
@@ -30,7 +30,7 @@ import { markToGo, replace } from './replace.ts';
 
 /** Starts or continues the remediation of unhealthy Machines. Returns the same state if there is nothing to do. */
 export function beginRemediations(state: ClusterState, now: number): ClusterState {
-  const settled = endRemediations(expireAlerts(state, now), now);
+  const settled = endRemediations(expireAlerts(expireRestarts(state, now), now), now);
   if (!mayRemediate(settled)) return settled;
   const begun = [...machinesToRemediate(settled)].reduce((before, name) => {
     const machine = before.machines.find((each) => each.name === name);

@@ -4,13 +4,16 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { failingReasons } from '../state/conditions.ts';
 import type { ClusterObservation } from '../state/observation.ts';
 import { followsSpecification, operationKind } from '../state/operation-kinds.ts';
-import { autoscaler, isStopped, type Operation } from '../state/operation.ts';
+import { autoscaler, isStopped, type Operation, kindOfId } from '../state/operation.ts';
 import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
 import { describePause } from '../state/pause-cluster.ts';
 import { isRemediationAhead } from '../remediation/decide-remediation.ts';
 import { clusterConditions } from '../status/cluster-conditions.ts';
 import type { MemberProgress } from './fleet-state.ts';
 import { hasSpecification } from '../commands/apply.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { findDesired, ownersIn } from '../state/owner.ts';
+import { replicasField } from '../commands/merge-apply.ts';
 
 /**
  * What one look at a cluster means for its fleet. `hasStopped`: the failure is an operation that has stopped. `isInDoubt`: a
@@ -23,6 +26,31 @@ export type Verdict = { readonly reasons: readonly string[] } & (
   | { readonly action: 'failed'; readonly hasStopped?: true; readonly needsApply?: true }
 );
 
+/** What a fleet has given a cluster: the hash of its specification, and the replicas that the manifest sets, by `replicasField`. */
+export type Expected = { readonly specification?: string; readonly replicas?: Readonly<Record<string, number>> };
+
+/** Returns the replicas that a manifest sets. */
+export function replicasOf(manifest: DesiredCluster): NonNullable<Expected['replicas']> {
+  const entries = ownersIn(manifest).flatMap((owner) => {
+    const wanted = findDesired(manifest, owner);
+    return wanted === undefined || wanted.replicasLeftOut === true ? [] : [[replicasField(owner), wanted.replicas] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** True if an undo or an abort has changed replicas that the fleet has set. A later scale is no reason to stop the fleet. */
+export function isTakenBack(
+  { desired, overrides = [], appliedAt = 0 }: Pick<ClusterState, 'desired' | 'overrides' | 'appliedAt'>,
+  sent: Expected['replicas'] = {},
+): boolean {
+  const isScaled = (field: string): boolean =>
+    overrides.some(
+      (each) =>
+        each.field === field && (each.instead !== undefined || (each.at >= appliedAt && kindOfId(each.operation)?.goal === 'replicas')),
+    );
+  return Object.entries(replicasOf(desired)).some(([field, replicas]) => (sent[field] ?? replicas) !== replicas && !isScaled(field));
+}
+
 /** How long a cluster may take to become available after its operation. Kubelets need over a minute to find a new API server. */
 const availableWithinMs = 2 * 60_000;
 
@@ -32,13 +60,16 @@ const confirmedAfterMs = 10_000;
 /**
  * Judges a cluster by the state of its workflow. Undefined: that depends on its health.
  * @param since remediations that began before this time, or before the cluster's last apply, do not count
- * @param specification hash that the cluster's specification must have
  */
-export function judgeState(state: ClusterState | undefined, since: number, specification?: string): Verdict | undefined {
+export function judgeState(
+  state: ClusterState | undefined,
+  since: number,
+  { specification, replicas }: Expected = {},
+): Verdict | undefined {
   if (state === undefined || state.phase === 'Deleting') return { action: 'failed', reasons: ['it was deleted or released'] };
   const { operations, remediations = [], health, paused, holdUps = [], windows, movedOn } = state;
   if (movedOn !== undefined) return { action: 'failed', reasons: [`it has moved on and must be adopted: ${movedOn.reasons.join('; ')}`] };
-  if (!hasSpecification(state.desired, specification)) {
+  if (!hasSpecification(state.desired, specification) || isTakenBack(state, replicas)) {
     return {
       action: 'failed',
       reasons: ["it no longer has the fleet's manifest, because it was changed outside the fleet"],

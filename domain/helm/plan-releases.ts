@@ -6,7 +6,7 @@ import type { InstalledRelease } from '../state/installed-release.ts';
 import { isStaying } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { ownerOf } from '../state/owner.ts';
-import { runningSteps, type LanePlan, type WantedStep } from '../state/plan-parts.ts';
+import { runningSteps, type LanePlan, type WantedStep, type Purpose } from '../state/plan-parts.ts';
 import { touchesOwner } from '../state/scope.ts';
 
 /** Returns a hash that changes whenever a release has to be upgraded. */
@@ -54,7 +54,9 @@ export function planReleases(state: ClusterState, operation: Operation): LanePla
   const before = (next.network ?? next.cloudController) ? undefined : whatComesFirst(state, operation);
   // A cloud controller starts beside the network, because the Pods of each may wait for the other.
   const together = next.network && second?.cloudController ? [next, second] : [next];
-  const start = together.map((release) => installStep(release, findRelease(installed, releaseKey(release))));
+  // A restored cluster may have no network without its charts, so they wait for no window.
+  const purpose = state.recovery === undefined ? 'settings' : 'creation';
+  const start = together.map((release) => installStep(purpose, release, findRelease(installed, releaseKey(release))));
   if (before === undefined) return { start, waiting: [] };
   const reasons = [`Helm release ${releaseKey(next)} waits for ${before}`];
   return { start: [], waiting: [{ subject: desired.controlPlane.name, role: 'control-plane', reasons }] };
@@ -74,7 +76,7 @@ function whatComesFirst(state: ClusterState, { scope }: Operation): string | und
   return isComing ? 'the new Nodes' : undefined;
 }
 
-function installStep(release: HelmRelease, installed: InstalledRelease | undefined): WantedStep {
+function installStep(purpose: Purpose, release: HelmRelease, installed: InstalledRelease | undefined): WantedStep {
   const why =
     installed === undefined
       ? 'it is new in the manifest'
@@ -82,7 +84,7 @@ function installStep(release: HelmRelease, installed: InstalledRelease | undefin
         ? 'its last change did not finish, etcd was restored, or the endpoint is new'
         : 'it has changed';
   const reasons = [`chart ${release.chartName} ${release.fetched?.version ?? ''}`.trim(), why];
-  return { kind: 'InstallRelease', purpose: 'settings', release: releaseKey(release), brings: releaseHash(release), reasons };
+  return { kind: 'InstallRelease', purpose, release: releaseKey(release), brings: releaseHash(release), reasons };
 }
 
 /** Returns a warning for each chart that does not support the cluster's Kubernetes version, or the next one. */

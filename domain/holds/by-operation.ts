@@ -2,12 +2,14 @@ import { type HoldRule, waitOf, explainRecorded } from './hold.ts';
 import { followsSpecification, hasRank, hasStage } from '../state/operation-kinds.ts';
 import { hostUpdates } from '../steps/step-kinds.ts';
 import { operationOfOwner, operationOfStep, runningStepsOf } from '../state/operations-of.ts';
-import { runningSteps, controlPlaneWait } from '../state/plan-parts.ts';
+import { runningSteps, controlPlaneWait, isStepRunning } from '../state/plan-parts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Wait } from '../state/wait.ts';
 import { beforePatch, openPatch } from '../state/patch.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { progressMs } from './explained-wait.ts';
+import { controlPlanesOf } from '../state/machine.ts';
+import { nextRestartAt } from '../state/lost-machines.ts';
 
 /** A host's update, or an uncordon before a removal, would work on the same Node. */
 export const otherStep: HoldRule = {
@@ -69,3 +71,21 @@ export const missingHost: HoldRule = {
       ...(role === 'control-plane' && { tellAt: since + progressMs }),
     })),
 };
+
+export const failedRestart: HoldRule = {
+  wait: (state, { step }) => restartWaits(state).find(({ subject }) => subject === step?.machine),
+  explain: (state) =>
+    restartWaits(state).map((wait) => ({
+      ...wait,
+      kind: 'HeldUp',
+      what: `another restart of Machine ${wait.subject}`,
+      next: [`slipway describe machine ${wait.subject}   (shows its conditions)`],
+    })),
+};
+
+function restartWaits(state: ClusterState): readonly Wait[] {
+  return controlPlanesOf(state.machines).flatMap((machine) => {
+    const until = isStepRunning(state, machine, ['RestartMachine']) ? undefined : nextRestartAt(state, machine);
+    return until === undefined ? [] : { subject: machine.name, reasons: ['its last restart has not helped'], until };
+  });
+}

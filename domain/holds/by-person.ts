@@ -24,9 +24,9 @@ export const clusterPause: HoldRule = {
 };
 
 export const gate: HoldRule = {
-  wait(state, { owner, isPastCanary = false }) {
+  wait(state, { owner, beginsMachine = false, isPastCanary = false }) {
     const name = owner?.role === 'control-plane' ? 'control-plane' : 'after-canary';
-    const isReached = () => (name === 'control-plane' ? outdatedControlPlanes(state).size > 0 : isPastCanary);
+    const isReached = () => (name === 'control-plane' ? beginsMachine || outdatedControlPlanes(state).size > 0 : isPastCanary);
     if (owner === undefined || !needsApproval(state, name) || !isReached()) return undefined;
     return { ...waitOf(owner, { type: 'gate', gate: name }, describeGate(state, name)), person: true };
   },

@@ -10,43 +10,41 @@ import { workOf, destroys, disturbsCluster } from '../steps/step-kinds.ts';
 import { check } from './check.ts';
 import { data, unread } from './data.ts';
 import { hook } from './hook.ts';
-import { otherOperation, otherStep, lostQuorum, maintenance, missingHost } from './by-operation.ts';
+import { otherOperation, otherStep, lostQuorum, maintenance, missingHost, failedRestart } from './by-operation.ts';
 import { blocked } from './blocked.ts';
 
+/** What changes Machines or the cluster: a person's change, or the replacement of a Machine. */
 const changes = ['creation', 'rollout', 'settings', 'image', 'scale', 'replacement'] as const;
-const remedies = ['restart', 'power-on'] as const;
 const allButPowerOn = [...changes, 'restart', 'maintenance', 'deletion'] as const;
 
-const isNewMachine = ({ kind }: WantedStep): boolean => workOf(kind).adds !== undefined;
-const isHarmlessSetting = (step: WantedStep): boolean =>
-  step.purpose === 'settings' && !disturbsCluster(step) && step.release === undefined;
-const keepsMachine = (step: WantedStep): boolean => !destroys(step, 'Machine');
+/** A Machine that has got its name is made to the end. */
+const newMachine = ({ kind }: WantedStep): boolean => workOf(kind).adds !== undefined;
+const harmless = (step: WantedStep): boolean => newMachine(step) || (step.purpose === 'settings' && !disturbsCluster(step));
+/** A pool asks before it chooses surplus Machines. A surplus control plane goes, so that etcd keeps an odd number of members. */
+const harmlessOrScale = (step: WantedStep): boolean => harmless(step) || step.purpose === 'scale';
+const noRemoval = (step: WantedStep): boolean => !destroys(step, 'Machine');
 
-/** Every reason to hold work back (ADR 53). Work starts if no row holds it; otherwise it shows the wait of the first row that does. */
+/**
+ * Every reason to hold work back (ADR 53). Work starts unless a row is in force and holds its purpose. The first such row shows its wait.
+ * So a Machine that is off is switched on during a closed window: the window does not hold `power-on`.
+ */
 const holds: Readonly<Record<string, Hold>> = {
-  'cluster paused': { ...clusterPause, holds: [...changes, ...remedies, 'maintenance'] },
-  gate: { ...gate, holds: ['rollout'], lets: isNewMachine },
-  'rollout paused': { ...rolloutPause, holds: ['rollout', 'image'], lets: isNewMachine },
-  cancel: {
-    ...cancel,
-    holds: ['rollout', 'settings', 'scale'],
-    lets: (step) => isNewMachine(step) || isHarmlessSetting(step) || step.purpose === 'scale',
-  },
-  window: {
-    ...maintenanceWindow,
-    holds: ['rollout', 'settings', 'image', 'maintenance'],
-    lets: (step) => isNewMachine(step) || (step.purpose === 'settings' && !disturbsCluster(step)),
-  },
+  'cluster paused': { ...clusterPause, holds: [...changes, 'restart', 'power-on', 'maintenance'] },
+  gate: { ...gate, holds: ['rollout'], lets: newMachine },
+  'rollout paused': { ...rolloutPause, holds: ['rollout', 'image'], lets: newMachine },
+  cancel: { ...cancel, holds: ['rollout', 'settings', 'scale'], lets: harmlessOrScale },
+  window: { ...maintenanceWindow, holds: ['rollout', 'settings', 'image', 'maintenance'], lets: harmless },
   'Blocked operation': { ...blocked, holds: changes },
   'lost quorum': { ...lostQuorum, holds: changes },
   'missing host': { ...missingHost, holds: [...changes, 'restart'] },
-  maintenance: { ...maintenance, holds: allButPowerOn },
-  step: { ...otherStep, holds: allButPowerOn },
-  unread: { ...unread, holds: [...changes, 'maintenance'] },
-  data: { ...data, holds: changes, lets: keepsMachine },
-  hook: { ...hook, holds: changes, lets: keepsMachine },
+  'failed restart': { ...failedRestart, holds: ['restart', 'power-on'] },
+  'maintenance step': { ...maintenance, holds: allButPowerOn },
+  'step on the same Node': { ...otherStep, holds: allButPowerOn },
+  'cluster not read yet': { ...unread, holds: [...changes, 'maintenance'] },
+  data: { ...data, holds: changes, lets: noRemoval },
+  hook: { ...hook, holds: changes, lets: noRemoval },
   check: { ...check, holds: [...changes, 'maintenance'] },
-  operation: { ...otherOperation, holds: [...allButPowerOn, 'power-on'] },
+  'another operation': { ...otherOperation, holds: [...allButPowerOn, 'power-on'] },
 };
 
 const rows = Object.values(holds);

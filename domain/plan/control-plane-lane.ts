@@ -22,6 +22,7 @@ import {
   planUploadConfig,
   targetReplicas,
   type ControlPlaneRollout,
+  holdOfUpgrade,
 } from './control-plane-rollout.ts';
 import { nextVersion } from '../rollout/wanted-templates.ts';
 import { controlPlaneDomains } from '../scale/failure-domains.ts';
@@ -68,6 +69,8 @@ function planLane(state: ClusterState, operation: Operation, facts: PlanFacts | 
   if (isGrowing && !mustLookFirst(operation) && !waitsForWindow) return joinNewControlPlanes(state, operation);
   // A Machine that has joined and only waits for its Node no longer changes etcd's membership, so no other step waits for it.
   const upload = planUploadConfig(state, rollout);
+  const held = upload && holdOfUpgrade(state);
+  if (held !== undefined) return { start: [], waiting: [held, controlPlaneWait(state, { reasons: [wouldBeginUpgrade] })] };
   const isSettled = isGrowing && machines.every(hasJoined) && upload === undefined;
   const heldUp = [...(rollout.heldUp === undefined ? [] : [rollout.heldUp]), ...(rollout.stuck === undefined ? versionHeldUp(state) : [])];
   if (isSettled) return { start: [], waiting: heldUp };
@@ -108,6 +111,8 @@ function planLane(state: ClusterState, operation: Operation, facts: PlanFacts | 
   const lane = next.action === 'done' ? planControlPlaneUpgrade(state, view, rollout.upgrades ?? []) : takeStep(state, next, facts);
   return { ...lane, start: [...discarded, ...prepare, ...lane.start] };
 }
+
+const wouldBeginUpgrade = 'a new control plane would begin the upgrade, because Slipway does not have the settings of the present ones';
 
 function whyFirst({ recovery }: ClusterState, busy = ''): string {
   return recovery?.lost.includes(busy) === true

@@ -9,12 +9,13 @@ import { publishedBefore, wantedPublished } from '../rollout/published.ts';
 import { outdatedControlPlanes, type Outdated, areAddonsBehind, isConfigBehind } from '../rollout/rollout-turn.ts';
 import { nextVersion, wantedTemplates } from '../rollout/wanted-templates.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from '../rollout/upgrade-way.ts';
-import { controlPlaneTemplate, type MachineTemplate } from '../rollout/machine-template.ts';
+import { controlPlaneTemplate, type MachineTemplate, desiredFor } from '../rollout/machine-template.ts';
 import { isOlder } from '../version/oldest-version.ts';
-import { ownerOfControlPlane } from '../state/owner.ts';
 import { waysBack } from '../rollout/point-of-no-return.ts';
 import { describeRehearsal } from '../rollout/rehearsal.ts';
 import { findHold } from '../holds/holds.ts';
+import { defined } from '../../api/defined.ts';
+import { ownerOf } from '../state/owner.ts';
 
 /** What the control plane's rollout may replace or upgrade now, or why it cannot continue. */
 export type ControlPlaneRollout = {
@@ -58,20 +59,20 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
 
 /**
  * Returns the template that new control-plane Machines get while an upgrade waits for a person or a window and has not begun, so that no
- * remediation or scale begins it. Undefined also if more than the version changes, because only the newest settings are known.
+ * remediation or scale begins it. Undefined also if Slipway no longer has the settings of the present Machines.
  */
-export function templateWhileHeld(state: ClusterState): MachineTemplate | undefined {
-  const { desired, machines, published, steps } = state;
-  const all = controlPlanesOf(machines);
-  const [first, ...others] = all.some(isStaying) ? all.filter(isStaying) : all;
-  if (first === undefined || !isOlder(first.version, desired.controlPlane.version)) return undefined;
-  if (!isPostponed(findHold(state, { purpose: 'rollout', owner: ownerOfControlPlane(desired), beginsMachine: true }))) return undefined;
+export function templateWhileHeld(state: ClusterState): HeldTemplate | undefined {
+  const [{ published }, present] = [state, presentControlPlanes(state)];
+  const [first] = present;
+  if (first === undefined || holdOfUpgrade(state) === undefined) return undefined;
+  const desired = desiredFor(state, first);
   const template = controlPlaneTemplate(desired.controlPlane, first.version);
-  const isUploaded =
-    published?.config !== wantedPublished(desired, template).config ||
-    steps.some((step) => step.kind === 'UploadConfig' && step.state !== 'Done');
-  return isUploaded || [first, ...others].some((machine) => machine.template !== template.hash) ? undefined : template;
+  const isInUse =
+    published?.config === wantedPublished(desired, template).config && present.every((each) => each.template === template.hash);
+  return isInUse ? { ...template, infrastructure: desired.controlPlane.infrastructure, ...defined({ parts: first.parts }) } : undefined;
 }
+
+export type HeldTemplate = MachineTemplate & Pick<Machine, 'infrastructure' | 'parts'>;
 
 /**
  * True if a control-plane Machine has not begun to join, and its version differs from that of new control planes. `kubeadm join` takes the
@@ -177,4 +178,21 @@ export function planSurge(state: ClusterState, { outdated }: ControlPlaneRollout
   // The estimate for a maintenance window does not include a wait for the previous Machine's removal.
   if (leaving.length > 0 && state.desired.maintenanceSchedule !== undefined) return undefined;
   return { owner, role: 'control-plane', count: 1, reasons: [...new Set([...outdated.values()].flat())] };
+}
+
+/** Returns the wait of an upgrade of the control plane that people have postponed before it began. */
+export function holdOfUpgrade(state: ClusterState): Wait | undefined {
+  const [{ desired, steps }, [first, ...others]] = [state, presentControlPlanes(state)];
+  if (first === undefined || !isOlder(first.version, desired.controlPlane.version)) return undefined;
+  const hasBegun =
+    others.some((other) => other.version !== first.version && mayHaveJoined(other)) ||
+    steps.some((step) => step.kind === 'UploadConfig' && step.state !== 'Done');
+  const wait = hasBegun ? undefined : findHold(state, { purpose: 'rollout', owner: ownerOf(first), beginsMachine: true });
+  return isPostponed(wait) ? wait : undefined;
+}
+
+/** Returns the control planes that stay, or all if none of those has joined yet. */
+function presentControlPlanes({ machines }: ClusterState): readonly Machine[] {
+  const all = controlPlanesOf(machines);
+  return all.some((each) => isStaying(each) && hasJoined(each)) ? all.filter(isStaying) : all;
 }

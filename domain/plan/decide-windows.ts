@@ -75,7 +75,12 @@ function nextClusterSteps(state: ClusterState, ahead: readonly PlannedStep[] | u
   const operation = rolloutOperation(state, owner);
   if (operation === undefined || operation.outsideWindow !== undefined || isRecovering(state)) return [];
   const begun = state.steps.filter((step) => step.state === 'Running' || (step.operation === operation.id && step.state !== 'Done'));
-  const kinds = (ahead ?? planLanes(state, operationOfOwner(state, owner) ?? operation).flatMap(({ start }) => start))
+  const kinds = (
+    ahead ??
+    planLanes(state, operationOfOwner(state, owner) ?? operation).flatMap(({ start }) =>
+      start.filter(({ purpose }) => purpose === 'settings'),
+    )
+  )
     .filter((step) => disturbsCluster(step) && !begun.some((other) => isSameWork(step, other)))
     .map(({ kind }) => kind);
   return kinds.length === 0

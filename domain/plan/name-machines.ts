@@ -14,11 +14,12 @@ import { operationOfOwner } from '../state/operations-of.ts';
 import { replicasToRestore } from '../holds/blocked.ts';
 import { roomInRecovery } from '../recovery/plan-recovery.ts';
 import { withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
+import type { HeldTemplate } from './control-plane-rollout.ts';
 
 /** A Machine to create, with its name. It has no address yet. */
 export type NamedMachine = Pick<
   Machine,
-  'name' | 'namedByTemplate' | 'uid' | 'role' | 'owner' | 'version' | 'infrastructure' | 'failureDomain'
+  'name' | 'namedByTemplate' | 'uid' | 'role' | 'owner' | 'version' | 'infrastructure' | 'failureDomain' | 'parts'
 > & {
   readonly template: string;
 };
@@ -44,7 +45,7 @@ export function nameMissingMachines(request: {
   /** Control-plane Machines that will be replaced. They do not count when a failure domain is chosen for a new one. */
   readonly outdated?: Outdated;
   /** Template of new control-plane Machines, if it is not the wanted one. */
-  readonly held?: MachineTemplate | undefined;
+  readonly held?: HeldTemplate | undefined;
   /** Surge Machines that rollouts create in addition to the replicas. */
   readonly surge?: readonly Pick<PlannedSurge, 'owner' | 'role' | 'count'>[];
   readonly newUid: () => string;
@@ -62,7 +63,13 @@ export function nameMissingMachines(request: {
     // Returns before hashing the templates, which is slow, because usually no Machine is missing.
     if (missing === 0) return [];
     const templates = wantedTemplates({ desired, machines: existing });
-    const template = (owner.role === 'control-plane' ? held : templates.workers.get(owner.name)) ?? templates.controlPlane;
+    const {
+      version,
+      hash,
+      infrastructure = owner.infrastructure,
+      parts,
+    }: MachineTemplate & Partial<HeldTemplate> = (owner.role === 'control-plane' ? held : templates.workers.get(owner.name)) ??
+    templates.controlPlane;
     const placed = peers.map((peer) => ({ ...peer, outdated: outdated?.has(peer.name) ?? false }));
     const places = owner.role === 'worker' ? [] : nextFailureDomains(controlPlaneDomains(desired), placed, missing);
     return Array.from({ length: missing }, (_, index) => {
@@ -78,10 +85,10 @@ export function nameMissingMachines(request: {
         uid: newUid(),
         role: owner.role,
         owner: owner.name,
-        version: template.version,
-        template: template.hash,
-        infrastructure: owner.infrastructure,
-        ...defined({ failureDomain }),
+        version,
+        template: hash,
+        infrastructure,
+        ...defined({ failureDomain, parts }),
       };
     });
   });

@@ -15,6 +15,7 @@ import { alertExpiries } from '../signals/alerts.ts';
 import { isOfNode, rulesOf } from '../signals/rules.ts';
 import { machinesToRemediate, signalsOf, type SeenSignal } from '../signals/signals.ts';
 import { isJustReinstalled } from '../steps/host-fate.ts';
+import { nextRestartAt } from '../state/lost-machines.ts';
 
 export type RemediationDecision =
   /** The Machine has no health signals, or none that a rule acts on. */
@@ -176,7 +177,8 @@ function describeRestart({ notHelped }: Restart): string {
  * it, because no event reports either. Undefined: there is no such time.
  */
 export function nextRemediation(state: ClusterState, now: number): number | undefined {
-  const times = [...alertExpiries(state, now), ...holdEnds(state, now)];
+  const restarts = state.machines.flatMap((machine) => nextRestartAt(state, machine) ?? []).filter((at) => at > now);
+  const times = [...alertExpiries(state, now), ...holdEnds(state, now), ...restarts];
   return times.length === 0 ? undefined : Math.min(...times);
 }
 

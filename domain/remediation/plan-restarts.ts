@@ -49,6 +49,6 @@ function neededToLeave(state: ClusterState): readonly { readonly machine: string
   const failures = [...(lacksQuorum || !hasRunningControlPlane(state) ? off : []), ...(isNoneLeft ? withoutNode : [])];
   return members
     .filter((member) => !isStaying(member) && !isHeldBack(state, member))
-    .filter(({ name, restartedToLeaveAt = 0 }) => failures.some(({ machine, since }) => machine === name && since > restartedToLeaveAt))
+    .filter(({ name }) => failures.some(({ machine }) => machine === name))
     .map(({ name }) => ({ machine: name, message: 'the control plane needs it until another Machine has taken its place' }));
 }

@@ -1,6 +1,6 @@
 import type { ClusterState } from './cluster-state.ts';
 import type { ControlPlaneHealth, LostMachine } from './control-plane-health.ts';
-import { controlPlanesOf, hasJoined } from './machine.ts';
+import { controlPlanesOf, hasJoined, type Machine } from './machine.ts';
 
 /**
  * Returns the lost Machines that still belong to the cluster. Machines that are being removed, or are removed already,
@@ -27,4 +27,18 @@ export function describeLost({ machines }: Pick<ClusterState, 'machines'>, { nam
  */
 export function hasRunningControlPlane({ machines, health }: ClusterState): boolean {
   return controlPlanesOf(machines).some(({ name, phase }) => phase === 'Running' && !health?.lost.some((lost) => lost.name === name));
+}
+
+/**
+ * Returns when a leaving control plane whose restart has not helped gets another (epoch milliseconds). The pause is as long as its failure had
+ * lasted, from a minute to an hour, and so doubles each time. Undefined: it has had no restart for its present failure.
+ */
+export function nextRestartAt({ health }: ClusterState, { name, restartedToLeaveAt: at }: Machine): number | undefined {
+  if (at === undefined) return undefined;
+  const failures = [
+    ...(health?.lost ?? []).filter((lost) => lost.name === name),
+    ...(health?.nodes ?? []).filter(({ machine }) => machine === name),
+  ];
+  const since = Math.max(...failures.map((failure) => failure.since));
+  return failures.length === 0 || since > at ? undefined : at + Math.min(Math.max(at - since, 60_000), 3_600_000);
 }

@@ -1,5 +1,13 @@
 import type { Evidence } from './evidence.ts';
-import { type OperationVerb, followsSpecification, hasRank, isOperationVerb, operationKind, isRollout } from './operation-kinds.ts';
+import {
+  type OperationVerb,
+  followsSpecification,
+  hasRank,
+  isOperationVerb,
+  operationKind,
+  isRollout,
+  type OperationKind,
+} from './operation-kinds.ts';
 import { isOwnFailure } from './own-failures.ts';
 import type { Scope } from './scope.ts';
 import type { StepKind } from './step.ts';
@@ -151,10 +159,15 @@ export function isCancellable(operation: Operation): boolean {
   return isOpen(operation) && operation.phase !== 'Undoing' && operationKind(operation).waysOut.cancel;
 }
 
-/** False if no operation of this ID's kind can be cancelled, such as "demo-delete-3". */
-export function mayBeCancelled(id: string): boolean {
+/** Returns the kind of an operation that the state may no longer have, from an ID such as "demo-delete-3". */
+export function kindOfId(id: string): OperationKind | undefined {
   const verb = id.split('-').at(-2) ?? '';
-  return !isOperationVerb(verb) || operationKind({ verb }).waysOut.cancel;
+  return isOperationVerb(verb) ? operationKind({ verb }) : undefined;
+}
+
+/** False if no operation of this ID's kind can be cancelled. */
+export function mayBeCancelled(id: string): boolean {
+  return kindOfId(id)?.waysOut.cancel ?? true;
 }
 
 /** Returns what the operation does when a step has failed. --on-failure counts only for an operation that can be undone. */

@@ -4,6 +4,8 @@ import { withHealth } from './forget-health.ts';
 import { isUnderWay, type Remediation, type RemediationOutcome } from './remediation.ts';
 import { bump, changeMachine } from './update-state.ts';
 import { isStaying } from './machine.ts';
+import { isStepRunning } from './plan-parts.ts';
+import { nextRestartAt } from './lost-machines.ts';
 
 /**
  * Records the result of a Machine's restart. If the Machine is still unhealthy, the operation does not fail, and the remediation continues
@@ -28,9 +30,16 @@ export function recordRestart(
   return replaceRemediation(state, remediation, { ...remediation, phase: 'Waiting', tried });
 }
 
-/** Records the restart of a Machine that is to be removed. It is no action of a remediation, and is tried once for each failure. */
+/** Records the restart of a Machine that is to be removed. It is no action of a remediation. */
 export function recordRestartOfLeaving(state: ClusterState, { machine = '' }: Pick<Step, 'machine'>, now: number): ClusterState {
   return changeMachine(state, machine, (each) => (isStaying(each) ? each : { ...each, restartedToLeaveAt: now }));
+}
+
+/** Forgets the restarts of leaving Machines whose pause is over, so that the planner tries again. */
+export function expireRestarts(state: ClusterState, now: number): ClusterState {
+  return state.machines
+    .filter((machine) => (nextRestartAt(state, machine) ?? Infinity) <= now && !isStepRunning(state, machine, ['RestartMachine']))
+    .reduce((before, { name }) => bump(changeMachine(before, name, ({ restartedToLeaveAt: _at, ...machine }) => machine)), state);
 }
 
 /**

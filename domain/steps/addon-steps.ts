@@ -1,6 +1,6 @@
 import type { WorkloadReference } from '../addons/workloads.ts';
 import { findRelease, releaseHash } from '../helm/plan-releases.ts';
-import { recordInstalled, recordReleaseStarted, recordUninstalled } from '../helm/record-releases.ts';
+import { recordReleaseStarted, recordUninstalled, recordInstalled } from '../helm/record-releases.ts';
 import { awaitsOldSets, recordAwaitedSets } from '../rollout/await-sets.ts';
 import { addonsHash, recordPublished } from '../rollout/published.ts';
 import { agreedClaims } from '../state/machine-data.ts';
@@ -69,7 +69,7 @@ export const installReleaseStep = defineStep({
   workflow: 'installRelease',
   shown: { mark: '+', plan: 'install or upgrade the Helm release', progress: 'helm install', history: 'install' },
   onMachine: 'nothing',
-  disturbs: 'nothing',
+  disturbs: 'Pods',
   destroys: 'nothing',
   skippable: ['workloads available'],
   inPlan: 'listed',
@@ -97,7 +97,7 @@ export const uninstallReleaseStep = defineStep({
     total: ['Helm release', 'uninstalled'],
   },
   onMachine: 'nothing',
-  disturbs: 'nothing',
+  disturbs: 'Pods',
   destroys: 'Helm release',
   skippable: ['helm uninstall'],
   inPlan: 'listed',

@@ -15,7 +15,7 @@ export type StepDefinition<Input = object, Result = object, Skippable = PhaseNam
   readonly workflow: Workflow;
   readonly shown: StepWords;
   readonly onMachine: keyof typeof machineWork;
-  /** The worst interruption that it causes, apart from workloads that it is asked to change. Anything but `nothing` needs a window. */
+  /** The worst interruption that it causes, apart from the workloads of ClusterResourceSets. Anything but `nothing` needs a window. */
   readonly disturbs: 'nothing' | 'Pods' | 'API';
   /** What may be gone for good afterwards. Commands ask first, and a Machine's volumes need the agreement to lose data. */
   readonly destroys: 'nothing' | 'Machine' | 'Helm release' | "etcd's data" | 'cluster';

@@ -1,6 +1,6 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
+import { type ClusterState, isInitialized } from '../state/cluster-state.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import { excludedPhases } from '../state/machine-annotations.ts';
 import type { Machine } from '../state/machine.ts';
@@ -8,7 +8,8 @@ import type { PlannedStep } from '../state/plan-parts.ts';
 import { servingHost } from '../state/serving-host.ts';
 import type { Step, StepKind } from '../state/step.ts';
 import { machineOfStep } from './machine-inputs.ts';
-import { type InputOf, draining, stepKinds } from './step-kinds.ts';
+import { type InputOf, draining, stepKinds, workOf } from './step-kinds.ts';
+import { desiredFor } from '../rollout/machine-template.ts';
 
 /** What the workflow of every step gets. */
 export type StepContext = {
@@ -44,7 +45,9 @@ export function stepInput<Kind extends StepKind>(
     ...(state.skipped ?? []).filter(({ step }) => step === id).map(({ phase }) => phase),
     ...(drained === undefined ? [] : excludedPhases(state, drained)),
   ];
-  const { identity, desired, allocation } = state;
+  const { identity, allocation } = state;
+  const added = workOf(kind).adds === undefined ? undefined : machineOfStep(state, planned);
+  const desired = added === undefined || state.recovery !== undefined || !isInitialized(state) ? state.desired : desiredFor(state, added);
   const machines = machinesFor(state.machines, planned);
   const context: StepContext & { readonly kind: Kind } = {
     kind,

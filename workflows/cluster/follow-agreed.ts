@@ -6,7 +6,7 @@ import type { PlanFacts } from '../../domain/holds/facts.ts';
 import { joinPlans, type ClusterStepPlan } from '../../domain/plan/plan-steps.ts';
 import { projectSteps } from '../../domain/plan/project-steps.ts';
 import { followPlan, planChanged, compareOrders, orderOf } from '../../domain/plan/agreed-plan.ts';
-import type { StepPlan } from '../../domain/plan/step-plan.ts';
+import { type StepPlan, waitingPlan } from '../../domain/plan/step-plan.ts';
 import { chore } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import { factsRequest } from '../contracts/facts-request.ts';

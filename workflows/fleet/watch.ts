@@ -7,6 +7,7 @@ import { recordReport, type WatchResult } from '../../domain/fleet/record-progre
 import { watching } from '../contracts/activity-options.ts';
 import { summaryLine } from '../details/markdown.ts';
 import type { FleetInbox } from './fleet-inbox.ts';
+import { replicasOf } from '../../domain/fleet/judge-member.ts';
 
 /** Waits for news about clusters. */
 export function watch(
@@ -27,12 +28,14 @@ export function watch(
       reasons: member.reasons,
       ...defined({ deadline: member.deadline }),
     }));
-  const specifications = Object.fromEntries(
-    members.flatMap(({ identity, specification }) => (specification === undefined ? [] : [[identity.name, specification]])),
+  const sent = members.flatMap(({ identity, specification, change, isOvertaken }) =>
+    specification === undefined
+      ? []
+      : [[identity.name, { specification, ...(change && !isOvertaken && { replicas: replicasOf(change.desired) }) }] as const],
   );
   const isTimed = (soakEnd ?? 0) > 0 || others.some(({ deadline }) => deadline !== undefined);
   const timed = isTimed ? { fleet, seenAt: Math.max(watchedSince ?? 0, ...members.map((member) => member.since)) } : undefined;
-  return watchMembers({ since, healthy, others, specifications, ...defined({ soakEnd, watchedSince, timed }) });
+  return watchMembers({ since, healthy, others, expected: Object.fromEntries(sent), ...defined({ soakEnd, watchedSince, timed }) });
 }
 
 /** Time between two looks at the earlier waves, for each of their clusters. Without it, the looks would grow with the square of a fleet. */

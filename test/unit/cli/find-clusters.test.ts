@@ -45,7 +45,10 @@ function sessionWith(
         },
       }),
     },
-    connection: { withDeadline: async (_deadline: number, work: () => Promise<unknown>) => work() },
+    connection: {
+      withDeadline: async (_deadline: number, work: () => Promise<unknown>) => work(),
+      workflowService: { describeTaskQueue: async () => ({ pollers: [{ lastAccessTime: { seconds: Date.now() / 1000 + 1 } }] }) },
+    },
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- no more of a session is asked here
   return session as unknown as TemporalSession;
@@ -90,6 +93,13 @@ describe('a cluster whose workflow task keeps failing', () => {
       },
     });
     await expect(fetchCluster(sessionWith({ two: late }, 2), 'two')).rejects.toMatchObject({ kind: 'noWorker' });
+  });
+
+  test('a cluster that is only slow fails no command that looks for another', async () => {
+    const session = sessionWith({ one: withMachine('one', 'one-1'), two: late });
+    expect(await listClusters(session)).toHaveLength(1);
+    expect(await findMachineCluster(session, { machine: 'one-1', cluster: undefined })).toMatchObject({ identity: { name: 'one' } });
+    await expect(findMachineCluster(session, { machine: 'two-1', cluster: undefined })).rejects.toThrow('did not answer in time');
   });
 
   test('a cluster whose workflow task keeps failing does not prevent listing the other clusters', async () => {

@@ -3,16 +3,17 @@ import { apply, specificationHash, type ApplyRequest } from '../../../../domain/
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { compareManifest } from '../../../../domain/fleet/fleet-plan.ts';
 import type { MemberProgress } from '../../../../domain/fleet/fleet-state.ts';
-import { judgeState, judgeUnseen, progressAfter, type Verdict } from '../../../../domain/fleet/judge-member.ts';
+import { judgeState, judgeUnseen, progressAfter, type Verdict, replicasOf } from '../../../../domain/fleet/judge-member.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { autoscaler, type Operation } from '../../../../domain/state/operation.ts';
 import type { Remediation } from '../../../../domain/state/remediation.ts';
 import { atRest } from '../support/at-rest.ts';
 import { accepted, desired, firstPool, now, placement, withOperations } from '../support/clusters.ts';
-import { actor, scaled, restarted } from '../support/commands.ts';
+import { actor, scaled, restarted, applying } from '../support/commands.ts';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { mapOwners } from '../../../../domain/state/owner.ts';
 import { decideBesideFleets } from '../../../../domain/fleet/other-fleets.ts';
+import { undo } from '../../../../domain/commands/undo.ts';
 
 const rested = atRest(desired());
 const pool = { role: 'worker', name: firstPool(desired()).name } as const;
@@ -134,7 +135,7 @@ test.for<readonly [string, DesiredCluster, Verdict['action'] | undefined]>([
   ['other replicas do not', scaled(rested, pool, 2).desired, undefined],
   ['a restart does not', restarted(rested, pool).desired, undefined],
 ])("a cluster must keep its fleet's manifest: %s", ([, specification, action]) => {
-  expect(judgeState({ ...rested, desired: specification }, now, specificationHash(rested.desired))?.action).toBe(action);
+  expect(judgeState({ ...rested, desired: specification }, now, { specification: specificationHash(rested.desired) })?.action).toBe(action);
 });
 
 test("a fleet's --force overwrites only what was set before it", () => {
@@ -153,4 +154,16 @@ test.for([
   ['Succeeded', { fleet: 'renamed' }, 'go', 0],
 ] as const)('a cluster of the %s fleet shop is applied with %j: %s', ([phase, how, action, length]) => {
   expect(decideBesideFleets([{ name: 'shop', phase, clusters: ['a'] }], how)).toMatchObject({ action, reasons: { length } });
+});
+
+test('a fleet fails a cluster whose replicas were undone, but not one that was scaled since', () => {
+  const sent = desired(1, 3);
+  const atRestWith = (state: ClusterState) => withOperations(state, { phase: 'Succeeded' });
+  const applied = atRestWith(accepted(applying(rested, sent)));
+  const undone = accepted(undo(applied, { target: { revision: 1, desired: rested.desired }, actor }, now + 1));
+  const expected = { specification: specificationHash(sent), replicas: replicasOf(sent) };
+  const verdicts = [applied, scaled(applied, pool, 1, now + 1), undone].map(
+    (state) => judgeState(atRestWith(state), now, expected)?.action,
+  );
+  expect(verdicts).toEqual([undefined, undefined, 'failed']);
 });

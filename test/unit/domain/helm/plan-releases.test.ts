@@ -8,7 +8,11 @@ import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { StepOutcome } from '../../../../domain/state/step.ts';
-import { clusterWith, desired, machinesIn, now } from '../support/clusters.ts';
+import { clusterWith, desired, machinesIn, now, accepted } from '../support/clusters.ts';
+import { applying } from '../support/commands.ts';
+import { recordWindows } from '../../../../domain/plan/decide-windows.ts';
+import { starts } from '../support/steps.ts';
+import { wholeCluster } from '../rollout/support/rolling.ts';
 
 const release = (name: string, digest = 'a', more: Partial<HelmRelease> = {}): HelmRelease => ({
   name,
@@ -112,4 +116,13 @@ test('a backup holds the charts of its revisions, and leaves out the oldest revi
     [2, 3],
     ['three', 'two'],
   ]);
+});
+
+test('a chart waits for a maintenance window, unless a recovery needs it', () => {
+  const [whole, maintenanceSchedule] = [wholeCluster(1, 1), { blackouts: [{ from: '1970-01-01', to: '2999-01-01' }] }];
+  const state = accepted(applying(whole, { ...whole.desired, maintenanceSchedule, helmReleases: [release('a')] }));
+  const backup = { id: 'b', createdAt: now, kubernetesVersion: 'v1.34.4' };
+  const recovered: ClusterState = { ...state, recovery: { backup, acceptedAt: now, lost: [], restored: true } };
+  expect([state, recovered].map((each) => starts(recordWindows(each, now)))).toEqual([[], ['InstallRelease']]);
+  expect(starts(state)).toEqual(['InstallRelease']);
 });

@@ -5,9 +5,12 @@ import { planRestarts } from '../../../../domain/remediation/plan-restarts.ts';
 import { stepKinds } from '../../../../domain/steps/step-kinds.ts';
 import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { clusterWith, machine, now } from '../support/clusters.ts';
-import { scaled } from '../support/commands.ts';
+import { scaled, replaced } from '../support/commands.ts';
 import { newestOperation } from '../support/newest-operation.ts';
-import { startStep } from '../support/steps.ts';
+import { startStep, endSteps, starts } from '../support/steps.ts';
+import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import { findWaits } from '../../../../domain/status/waits.ts';
+import { nextRemediation } from '../../../../domain/remediation/decide-remediation.ts';
 
 test.for([
   { phase: 'Running', restarted: [] },
@@ -47,4 +50,23 @@ test.for([
 ] as const)('w-1 is %s and a step works on %s: its restart only starts it (%s)', ([, worked, onlyStarts, health]) => {
   const state = { ...startStep(scaled(wholeCluster(), poolOwner, 3), 'UncordonNode', worked), health };
   expect(stepKinds.RestartMachine.input(state, { kind: 'RestartMachine', machine: 'w-1', reasons: [] }, now)).toMatchObject({ onlyStarts });
+});
+
+test('a leaving control plane whose restart has failed gets another, after pauses that double', () => {
+  const health = { lost: [{ name: 'cp-1', state: 'stopped', since: now }] } as const;
+  const failed = { kind: 'blocked', evidence: { at: 'cp-1', error: 'PowerError', message: 'no answer', attempts: 1 } } as const;
+  let state: ClusterState = { ...replaced(wholeCluster(1, 0), 'cp-1'), health };
+  let at = now;
+  const pauses = [1, 2, 3, 4].map(() => {
+    state = beginRemediations(state, at);
+    expect(starts(state)).toContain('RestartMachine cp-1');
+    state = endSteps(startStep(state, 'RestartMachine', 'cp-1', at), failed, [], at);
+    const next = nextRemediation(state, at) ?? NaN;
+    expect(starts(beginRemediations(state, next - 1))).not.toContain('RestartMachine cp-1');
+    expect(findWaits({ state }, at)).toContainEqual(expect.objectContaining({ subject: 'cp-1', until: next }));
+    const pause = next - at;
+    at = next;
+    return pause / 60_000;
+  });
+  expect(pauses).toEqual([1, 1, 2, 4]);
 });

@@ -21,13 +21,15 @@ describe.each([
 ])('while the rollout of %s is paused', (_name, owner, change) => {
   const paused = rest(worldOf(wanted(3, [{ replicas: 3 }])), { kind: 'pause', owner }, want('', change));
 
-  test("while a rollout is paused, a Machine's replacement gets the old template and succeeds", () => {
+  test("while a rollout is paused, a Machine's replacement gets the new template, but begins no upgrade", () => {
     expect(stands(paused)).toEqual(['create Succeeded', 'apply Running']);
     const index = paused.state.machines.findIndex((machine) => machine.owner === owner);
     const replaced = rest(paused, { kind: 'replace', pick: index });
     expect(stands(replaced)).toEqual(['create Succeeded', 'apply Running', 'replace Succeeded']);
     expect(replaced.state.machines).toHaveLength(6);
-    expect(updated(replaced).filter((name) => !paused.state.machines.some((before) => before.name === name))).toHaveLength(1);
+    expect(updated(replaced).filter((name) => !paused.state.machines.some((before) => before.name === name))).toHaveLength(
+      change === upgraded ? 0 : 1,
+    );
     expect(replaced.state.holdUps).toMatchObject([{ subject: owner, reasons: ['its rollout is paused by ada@laptop'] }]);
   });
 

@@ -6,13 +6,18 @@ import { warnOfContinuedCancels } from '../../../../domain/rollout/continued-can
 import { templateWhileHeld } from '../../../../domain/plan/control-plane-rollout.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
-import { accepted, firstPool, now, withMachine } from '../support/clusters.ts';
+import { accepted, firstPool, now, withMachine, step } from '../support/clusters.ts';
 import { actor, applying, replaced, restarted, rolloutPaused, scaled } from '../support/commands.ts';
 import { settle } from '../support/lifecycle.ts';
 import { image, newer, older, withControlPlane, withPools } from './support/desired-changes.ts';
 import { asking, controlPlaneOwner, poolOwner, wholeCluster, withVersion } from './support/rolling.ts';
 import { recordWindows } from '../../../../domain/plan/decide-windows.ts';
 import { withheldMachines } from '../../../../domain/plan/withheld-machines.ts';
+import { isRollout } from '../../../../domain/state/operation-kinds.ts';
+import { planSteps } from '../../../../domain/plan/plan-steps.ts';
+import { startOperation } from '../../../../domain/state/accept-command.ts';
+import { stepInput } from '../../../../domain/steps/step-input.ts';
+import { unfinishedOperations } from '../../../../domain/state/operations-of.ts';
 
 const whole = wholeCluster(1, 2, older);
 const applied = (desired: DesiredCluster, state = whole): ClusterState => accepted(applying(state, desired));
@@ -62,7 +67,8 @@ describe('the version of a new control plane before an upgrade has begun', () =>
     ['in a pause', rolloutPaused(applied(next), controlPlaneOwner), older],
     ['and after a cancel', cancelled(applied(next)), older],
     ['but not if nothing holds the upgrade', applied(next), undefined],
-    ['or if the old settings are gone', cancelled(applied(withControlPlane(image('new'))(next))), undefined],
+    ['also if more than the version changes', cancelled(applied(withControlPlane(image('new'))(next))), older],
+    ['and at a gate if the only control plane is leaving', replaced(asking(applied(next), 'control-plane'), 'cp-1'), older],
   ] as const)('%s', ([, state, version]) => expect(templateWhileHeld(state)?.version).toBe(version));
 });
 
@@ -93,11 +99,50 @@ describe('control planes that were made before an upgrade, and have not joined w
 
   test('join with the old version', () => expect(stepsOfSecond(held(three.desired))).toEqual(['PrepareControlPlane', 'JoinControlPlane']));
 
-  test("are made anew if kubeadm's configuration gets the new version", () => {
-    expect(stepsOfSecond(held(withControlPlane(image('new'))(three.desired)))).toEqual(['RemoveMachine']);
+  test('also if other settings change, which they do not get yet', () => {
+    const state = held(withControlPlane(image('new'))(three.desired));
+    expect(stepsOfSecond(state)).toEqual(['PrepareControlPlane', 'JoinControlPlane']);
+    const planned = { kind: 'PrepareControlPlane', machine: 'cp-2', reasons: [] } as const;
+    const { infrastructure } = three.desired.controlPlane;
+    expect(stepInput(state, planned, { ...step(planned.kind), again: false })?.desired.controlPlane.infrastructure).toEqual(infrastructure);
+    expect(templateWhileHeld(state)?.infrastructure).toEqual(infrastructure);
+  });
+
+  test('wait with the reason if the earlier settings are not known', () => {
+    const { previous: _lost, ...state } = held(withControlPlane(image('new'))(three.desired));
+    const { start, waiting } = planSteps(state, healthyFacts(state.machines.slice(0, 1)));
+    expect([start, JSON.stringify(waiting)]).toEqual([[], expect.stringContaining('would begin the upgrade')]);
   });
 
   test('keep the old version beside a leaving Machine with older settings', () => {
     expect(templateWhileHeld(withMachine(held(three.desired), 'cp-3', { phase: 'Deleting', template: 'older' }))?.version).toBe(older);
+  });
+});
+
+describe('an unchanged apply after two cancels', () => {
+  const three = wholeCluster(3, 2, older);
+  const commands = {
+    rollout: (state: ClusterState) => applied(withPools(image('new'))(state.desired), state),
+    'rollout of the control plane': (state: ClusterState) => applied(withControlPlane(image('new'))(state.desired), state),
+    restart: (state: ClusterState) => restarted(state, poolOwner),
+    scale: (state: ClusterState) => scaled(state, poolOwner, 1),
+    'scale of the control plane': (state: ClusterState) => scaled(state, controlPlaneOwner, 1),
+    replacement: (state: ClusterState) => replaced(state, 'w-1'),
+    'replacement of a control plane': (state: ClusterState) => replaced(state, 'cp-1'),
+  };
+  const pairs = Object.entries(commands).flatMap((first) =>
+    Object.entries(commands).flatMap((second) => (first[0] === second[0] ? [] : [[first[0], second[0], first[1], second[1]] as const])),
+  );
+
+  test.for(pairs)('continues a %s and a %s', ([, , first, second]) => {
+    const stopped = cancelled(second(cancelled(first(three))));
+    const state = accepted(applying(stopped, stopped.desired, {}, now + 1));
+    expect(unfinishedOperations(state).map(({ phase }) => phase)).toEqual(['Running']);
+    const removed = (of: ClusterState) =>
+      projectSteps(of, newest(of), healthyFacts(of.machines)).steps.filter(({ kind }) => kind === 'RemoveMachine').length;
+    const uncancelled = startOperation(stopped, { verb: 'apply', actor, onFailure: 'block', now: now + 1 });
+    expect(removed(state)).toBe(removed(uncancelled));
+    // Only a rollout waits for a window or a gate, and updates the images of all hosts.
+    expect(unfinishedOperations(state).some(isRollout)).toBe(unfinishedOperations(stopped).some(isRollout));
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { resume } from '../../../../domain/commands/resume.ts';
-import { accepted } from '../support/clusters.ts';
+import { accepted, withOperations } from '../support/clusters.ts';
 import { actor, applying } from '../support/commands.ts';
 import { changed, end, factsOf, later, onHosts, pass, planOf, to, untilStep } from './support/on-hosts.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
@@ -94,4 +94,11 @@ test('a change of initConfiguration alone gets a warning', () => {
     warnOfInitOnly(lone.desired, changed(lone.desired, { controlPlane })),
   );
   expect(warnings.map(({ length }) => length)).toEqual([1, 0]);
+});
+
+test('the only host of a failed create gets corrected settings when kubeadm runs again', () => {
+  const machines = lone.machines.map((each) => ({ ...each, phase: each.role === 'worker' ? 'Provisioned' : 'Bootstrapping' }) as const);
+  const failed: ClusterState = { ...withOperations(lone, { phase: 'Blocked' }), phase: 'Provisioning', machines };
+  const steps = planOf(accepted(apply(failed, argument)));
+  expect(steps.map(({ kind }) => kind)).toEqual(['InitControlPlane', 'JoinWorker']);
 });

@@ -30,6 +30,7 @@ import { finish, happen, look, mayHappen, rest, runningSteps, settle, type Look 
 import { controlPlaneOwner, poolOwner } from './support/rolling.ts';
 import { ofEachLook } from './support/rules.ts';
 import { factsOf, worldOf, type World } from './support/world.ts';
+import { beginRemediations } from '../../../../domain/commands/remediate.ts';
 
 const [minute, day] = [60_000, 86_400_000];
 const nights: MaintenanceSchedule = { windows: [{ days: WEEKDAYS, start: '22:00', end: '23:00' }] };
@@ -370,4 +371,17 @@ test('random rollouts keep their rules while windows open and close, and end in 
     expect(viewCluster(state)).toMatchObject({ rollout: null, windowWaits: [] });
   });
   fc.assert(property, { numRuns: howMany(10, 1000), seed: 57 });
+});
+
+test('an override of the windows is not advised again before the planner has run', () => {
+  const waiting = rest(closed(), newImage);
+  const freed = send(waiting, 'resumeOutsideWindow', { actor: 'ada', outsideWindow: 'now' });
+  expect([waiting, freed].map(({ state, now: time }) => findWaits({ state }, time).length)).toEqual([1, 0]);
+});
+
+test('a Machine that is off is switched on while the window is closed', () => {
+  const waiting = rest(closed(), newImage);
+  const health = { lost: [{ name: 'w-1', state: 'stopped', since: waiting.now }] } as const;
+  const { plan } = look(change(waiting, (state) => beginRemediations({ ...state, health }, waiting.now)));
+  expect(plan.start).toMatchObject([{ kind: 'RestartMachine', purpose: 'power-on' }]);
 });

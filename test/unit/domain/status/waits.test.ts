@@ -51,7 +51,7 @@ const pausedRollout = {
     {
       subject: poolOwner.name,
       role: poolOwner.role,
-      cause: { type: 'pause' },
+      cause: { type: 'pause' } as const,
       reasons: ['its rollout is paused by ada@laptop'],
       since: now,
     },

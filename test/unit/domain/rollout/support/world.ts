@@ -8,6 +8,7 @@ import { nameMissingMachines, replicasToName } from '../../../../../domain/plan/
 import type { PlanFacts } from '../../../../../domain/holds/facts.ts';
 import type { ObservedNode } from '../../../../../domain/state/observation.ts';
 import type { PlannedSurge } from '../../../../../domain/state/plan-parts.ts';
+import { templateWhileHeld } from '../../../../../domain/plan/control-plane-rollout.ts';
 import { outdatedControlPlanes } from '../../../../../domain/rollout/rollout-turn.ts';
 import { etcdOf } from '../../../../../domain/version/etcd-upgrade.ts';
 import { healthyFacts } from '../../../../healthy-facts.ts';
@@ -64,6 +65,7 @@ export function nameMachines(world: World, surge: readonly PlannedSurge[] = []):
     desired: replicasToName(state, 'Running'),
     existing: state.machines,
     outdated: outdatedControlPlanes(state),
+    held: templateWhileHeld(state),
     surge,
     newUid: countingUids(),
   }).map((machine): Machine => {
