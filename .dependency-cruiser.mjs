@@ -29,7 +29,7 @@ export default {
       'workflows-see-domain',
       'Workflows know decisions, and activities by their types.',
       { path: '^workflows/' },
-      only('workflows/', ['domain/', 'api/', 'activities/[a-z-]+/[a-z-]+-activities\\.ts']),
+      only('workflows/', ['domain/', 'api/', 'activities/(all|[a-z-]+/[a-z-]+-activities)\\.ts']),
     ),
     forbid(
       'activities-see-domain',

@@ -239,7 +239,7 @@ services:
         COPY --from=build /opt/slipway/node_modules node_modules
         COPY --from=build /opt/slipway/package.json ./
         COPY --from=build /opt/slipway/dist dist
-        CMD ["node", "--import", "./dist/workers/no-call-stacks.mjs", "dist/workers/main.js"]
+        CMD ["node", "dist/workers/main.js"]
     # Temporal identifies a worker by host name and process ID, and both workers have the same process ID.
     hostname: worker
     init: true

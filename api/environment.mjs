@@ -25,7 +25,7 @@ export const variables = /** @type {const} */ ({
   SLIPWAY_CALL_STACKS: {
     for: 'this host',
     default: '',
-    meaning: "`1`: `slipway up` starts a worker that fills the tab *Call Stack* of Temporal's Web UI, and takes a fifth more time",
+    meaning: "has no effect, because Temporal's Web UI always shows call stacks",
   },
   SLIPWAY_TEMPORAL_TOKEN_FILE: {
     for: 'commands and the worker',

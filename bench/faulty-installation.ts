@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Client, Connection } from '@temporalio/client';
 import { compactPayloads } from '../api/compact-payloads.ts';
 import { dynamicConfigArgs } from '../cli/local/temporal-server.ts';
-import { allocatorSettings, withoutCallStacks, workerProgram } from '../cli/local/worker.ts';
+import { allocatorSettings, workerProgram } from '../cli/local/worker.ts';
 import { toolPath } from '../config/tool-paths.mjs';
 import { findFreePorts } from '../test/e2e/harness/free-ports.ts';
 import { untilTrue } from '../test/e2e/harness/until.ts';
@@ -56,7 +56,7 @@ export async function startFaultyInstallation(root: string, started: AsyncDispos
 
   const workers = linkPorts.map((linkPort, index) => ({
     link: started.use(link(linkPort, port)),
-    ...start(`worker-${index + 1}`, [process.execPath, ...withoutCallStacks, workerProgram()], {
+    ...start(`worker-${index + 1}`, [process.execPath, workerProgram()], {
       ...allocatorSettings,
       PATH: process.env['PATH'],
       SLIPWAY_HOME: root,

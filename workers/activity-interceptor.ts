@@ -4,15 +4,15 @@ import type { ActivityExecuteInput, ActivityInboundCallsInterceptor, Next } from
 import { latestProgress, setGuarded } from '../activities/runtime/progress.ts';
 import { awakeSince } from './standstill.ts';
 import { workerDiskFullError, workerLostError } from '../domain/state/own-failures.ts';
-import { finalErrors } from '../workflows/contracts/activity-options.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
-import type * as workflows from '../workflows/all.ts';
 import type { StepKind } from '../domain/state/step.ts';
 import type { StepInput } from '../domain/steps/step-input.ts';
 import { type WorkflowOf, allStepKinds, stepKinds } from '../domain/steps/step-kinds.ts';
 import type { FailureDetails } from '../workflows/details/evidence.ts';
 import { retriedSignal } from '../workflows/contracts/messages.ts';
 import { HostsOrderedError } from '../activities/provisioner/errors.ts';
+import { isFinal } from '../activities/runtime/final-error.ts';
+import type * as workflows from '../workflows/all.ts';
 
 const heartbeatMs = 2000;
 const maxMessage = 4000;
@@ -115,11 +115,14 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
     const details: FailureDetails = { attempt: this.#context.info.attempt, watchedMs: this.#watchedMs };
     const type = (error instanceof ApplicationFailure ? error.type : undefined) ?? (error instanceof Error ? error.name : 'Error');
     // A step waits for room also where a command fails at once, as with a backup.
-    const keepsType = type === 'StoreUnavailableError' || (finalErrors.includes(type) && !this.#isOfStep());
+    const keepsType = type === 'StoreUnavailableError' || (isFinal(error) && !this.#isOfStep());
+    const needsRoom = isDiskFull(error) && !keepsType;
+    // An activity without a limit of attempts must succeed some day, and so waits until a person has removed even a final error's cause.
+    const givesUp = isFinal(error) && !needsRoom && (this.#context.info.retryPolicy?.maximumAttempts ?? Infinity) < Infinity;
     const failure = ApplicationFailure.create({
-      type: isDiskFull(error) && !keepsType ? workerDiskFullError : type,
+      type: needsRoom ? workerDiskFullError : type,
       message: scrub(error instanceof Error ? error.message : String(error)).slice(0, maxMessage),
-      nonRetryable: error instanceof ApplicationFailure ? (error.nonRetryable ?? false) : false,
+      nonRetryable: error instanceof ApplicationFailure ? (error.nonRetryable ?? false) : givesUp,
       details: [details],
       // Waiting for a provisioner to deliver hosts is normal, so that error is marked benign and Temporal neither logs nor counts it.
       ...(error instanceof HostsOrderedError && { category: 'BENIGN' }),

@@ -1,91 +1,38 @@
 import type { Client } from '@temporalio/client';
 import { Runtime } from '@temporalio/worker';
-import { createAdoptActivities } from '../activities/adopt/adopt-activities.ts';
-import { createAdoptKubeadmActivities } from '../activities/adopt/adopt-kubeadm-activities.ts';
-import { assertOwnHost, fenceBackups, fenceDeletion, fenceHosts } from '../activities/adopt/behind-fence.ts';
+import { fenceBackups, fenceDeletion, fenceHosts } from '../activities/adopt/behind-fence.ts';
 import { createFence } from '../activities/adopt/fence.ts';
-import { createClusterReleaseActivities } from '../activities/adopt/release-activities.ts';
 import { createAlertTaker, type AlertTaker } from '../activities/alerts/take-alerts.ts';
-import { createAutoscalerActivities } from '../activities/autoscaler/autoscaler-activities.ts';
 import { createAutoscaler, type Autoscaler } from '../activities/autoscaler/autoscaler.ts';
 import { createLedger } from '../activities/autoscaler/ledger.ts';
-import { createBackupActivities } from '../activities/backup/backup-activities.ts';
-import { createBackupRequestActivities } from '../activities/backup/backup-request-activities.ts';
-import { createBackupScheduleActivities } from '../activities/backup/backup-schedule-activities.ts';
-import { createBootstrapActivities } from '../activities/kubeadm/bootstrap-activities.ts';
 import { byProvider } from '../activities/providers/by-provider.ts';
-import { createCertificateActivities } from '../activities/pki/certificate-activities.ts';
-import { createReuseActivities } from '../activities/recovery/reuse-activities.ts';
-import { createSurveyActivities } from '../activities/recovery/survey-activities.ts';
-import { createWebhookActivities } from '../activities/recovery/webhook-activities.ts';
-import { createCommandActivities } from '../activities/temporal/command-activities.ts';
-import { createDefragmentActivities } from '../activities/etcd/defragment-activities.ts';
-import { createDetectorActivities } from '../activities/remediation/detector-activities.ts';
 import { countSubnets, listClaimedHosts } from '../activities/docker/claims.ts';
 import { describeEngine, identifyEngine } from '../activities/docker/describe-engine.ts';
-import { createEgressActivities } from '../activities/egress/egress-activities.ts';
-import { createEtcdActivities } from '../activities/etcd/etcd-activities.ts';
-import { createFleetActivities } from '../activities/fleet/fleet-activities.ts';
-import { createHelmActivities } from '../activities/helm/helm-activities.ts';
-import { createPreviewActivities } from '../activities/helm/preview-activities.ts';
 import { createHelmRunner } from '../activities/helm/run-helm.ts';
-import { createHistoryActivities } from '../activities/store/history-activities.ts';
 import { createForgetNode } from '../activities/hosts/forget-node.ts';
-import { findJumpAccess } from '../activities/hosts/host-of-machine.ts';
 import { maintainHosts } from '../activities/hosts/maintain-hosts.ts';
-import { createInfrastructureActivities } from '../activities/providers/infrastructure-activities.ts';
-import { createInventoryActivities } from '../activities/hosts/inventory-activities.ts';
-import { createKubernetesActivities } from '../activities/kubernetes/kubernetes-activities.ts';
 import { createApiClients } from '../activities/kubernetes/api-client.ts';
 import { createApiProxy } from '../activities/kubernetes/api-proxy.ts';
-import { createClusterTables } from '../activities/kubernetes/cluster-tables.ts';
-import { isServingOnHosts } from '../activities/kubernetes/is-serving.ts';
-import { createLoginActivities } from '../activities/kubeadm/login-activities.ts';
-import { createNetworkActivities } from '../activities/providers/network-activities.ts';
-import { createNoticeActivities } from '../activities/webhook/notice-activities.ts';
-import { createObserveActivities } from '../activities/watch/observe-activities.ts';
-import { createPatchActivities } from '../activities/patch/patch-activities.ts';
-import { createPatchScheduleActivities } from '../activities/patch/patch-schedule-activities.ts';
 import { createCredentials } from '../activities/pki/cluster-credentials.ts';
-import { createPlanActivities } from '../activities/watch/plan-activities.ts';
 import { createProber } from '../activities/probes/prober.ts';
-import { createJoinActivities, joinInstallation, listProviderHosts } from '../activities/provider-hosts/join.ts';
-import { routeToHosts } from '../activities/provider-hosts/route.ts';
-import { createProvisionerActivities } from '../activities/provisioner/provisioner-activities.ts';
-import { createRecordActivities } from '../activities/store/record-activities.ts';
-import { createRecoverOntoActivities } from '../activities/recovery/recover-onto-activities.ts';
-import { createRecoveryActivities } from '../activities/recovery/recovery-activities.ts';
-import { createRecoveryRequestActivities } from '../activities/recovery/recovery-request-activities.ts';
-import { createRemediationActivities } from '../activities/remediation/remediation-activities.ts';
-import { createRemovalActivities } from '../activities/providers/removal-activities.ts';
-import { createRequestActivities } from '../activities/requests/request-activities.ts';
-import { createSecretsKeyActivities } from '../activities/secrets-key/secrets-key-activities.ts';
-import { createSeedActivities } from '../activities/recovery/seed-activities.ts';
+import { joinInstallation, listProviderHosts } from '../activities/provider-hosts/join.ts';
 import type { Services } from '../activities/runtime/services.ts';
-import { createFlannelActivities } from '../activities/addons/flannel-activities.ts';
-import { createSoftwareActivities } from '../activities/providers/software-activities.ts';
 import { createClusterRecords, type ClusterRecords } from '../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../activities/store/cluster-secrets.ts';
-import { createClusterSeeds } from '../activities/store/cluster-seeds.ts';
 import { createIssuedKubeconfigs } from '../activities/store/issued-kubeconfigs.ts';
 import { unlockStore } from '../activities/store/unlock-store.ts';
-import { createSupportActivities } from '../activities/support/support-activities.ts';
 import { createClusterMarks } from '../activities/continuation/cluster-marks.ts';
-import { createContinuationActivities } from '../activities/continuation/continuation-activities.ts';
 import { createClusterLookup, createStepLookup, ifFound, isRunning, type RestingCluster } from '../activities/temporal/lookups.ts';
 import { createPatchSchedules } from '../activities/temporal/patch-schedules.ts';
 import type { ScheduleStart } from '../activities/temporal/schedules.ts';
 import { createRunOnHost, isPolled } from '../activities/temporal/run-on-host.ts';
 import type { ClusterStart } from '../activities/temporal/send-command.ts';
 import { createWorkflowHistories } from '../activities/temporal/workflow-histories.ts';
-import { createUpgradeActivities } from '../activities/kubeadm/upgrade-activities.ts';
 import { createControlPlaneLook } from '../activities/watch/look-at-control-plane.ts';
 import { createMeasureControlPlane } from '../activities/watch/measure-control-plane.ts';
 import { defined } from '../api/defined.ts';
 import { providerOf } from '../api/provider-name.ts';
-import type { ClusterObservation } from '../domain/state/observation.ts';
 import { describeEndpoint, dockerEndpoint } from '../config/docker-endpoint.mjs';
-import packageJson from '../package.json' with { type: 'json' };
 import { readClusterSummary } from '../workflows/contracts/cluster-summary.ts';
 import { controlTaskQueue, hostTaskQueue, workflowTypes, type AutoscaleInput } from '../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId, alertsSignal, pageSignal } from '../workflows/contracts/messages.ts';
@@ -100,20 +47,14 @@ import { openStore } from './open-store.ts';
 import { createProviderLookup, createProviders, etcdImageTag } from './providers.ts';
 import { keepPoolsStarted, startPool } from './pools.ts';
 import { composeWatch } from './watch.ts';
-import { createEndpointActivities } from '../activities/hosts/endpoint-activities.ts';
-import { createSettingsActivities } from '../activities/kubeadm/settings-activities.ts';
-import { createDrillActivities } from '../activities/backup-server/drill-activities.ts';
 import { createDrillRecords } from '../activities/store/drill-records.ts';
-import { createLookActivities } from '../activities/backup-server/look-activities.ts';
-import { createRehearsalActivities } from '../activities/backup-server/rehearsal-activities.ts';
-import { createRiskActivities } from '../activities/watch/risk-activities.ts';
-import { createUptimeActivities } from '../activities/watch/uptime-activities.ts';
 import { trackUptime } from '../activities/watch/uptime.ts';
 import { IDENTITY_KEY } from '../activities/store/store-identity.ts';
 import { composeMirrors, connectMirrors } from './mirrors.ts';
-import { createMirrorActivities } from '../activities/mirror/mirror-activities.ts';
 import { composeKeeper } from './continuation.ts';
 import type { ClusterRecord } from '../activities/store/cluster-record.ts';
+import { createActivities } from '../activities/all.ts';
+import packageJson from '../package.json' with { type: 'json' };
 
 const workerVersion: string = packageJson.version;
 
@@ -184,76 +125,7 @@ export async function composeActivities(
     keeper.recorded(record);
     if (record.work?.movedOn === undefined) await mirrors.recorded(record);
   };
-  const ofPlans = createPlanActivities(services);
   const uptime = trackUptime({ now, ping: () => Promise.all([client.workflowService.getSystemInfo({}), store.get(IDENTITY_KEY)]) });
-  const serving = { ...services, toolsOf: serverTools };
-  const ofInventory = createInventoryActivities({ ...hosts, forgetNode, box, now });
-  const { planClusterRelease, ...ofRelease } = createClusterReleaseActivities({ ...services, ...hosts });
-  const local = {
-    ...createRecordActivities({ ...services, recorded, continueCluster: keeper.continueCluster }, createStepLookup(client.workflow)),
-    ...createRecoveryRequestActivities(services),
-    ...createSurveyActivities(services),
-    ...createRecoverOntoActivities({
-      ...services,
-      inventory: hosts.inventory,
-      seeds: createClusterSeeds(store),
-      isUnderWay: ({ workflowId, runId }) => isRunning(client.workflow, workflowId, runId),
-    }),
-    ...createSeedActivities({ ...services, ...hosts, store, fence }),
-    ...createBackupRequestActivities(services, serverTools),
-    ...createLookActivities({
-      ...serving,
-      apiClients,
-      sendPage: (workflowId, ...page) => client.workflow.getHandle(workflowId).signal(pageSignal, ...page),
-    }),
-    ...createRiskActivities(serving),
-    ...createUptimeActivities({ uptime, now }),
-    ...createBackupScheduleActivities(services),
-    ...createPatchScheduleActivities(services),
-    ...createRequestActivities({
-      ...services,
-      continueCluster: keeper.continueCluster,
-      findMoved: (hostKey, before) => hosts.inventory.findMoved(hostKey, before),
-      findJumpHost: (target) => findJumpAccess(hosts.inventory, target),
-      describe: async () => {
-        const described = await describeEngine(docker);
-        const isSpared = described.dockerVersion === undefined && (await usesOnlyHosts(hosts.inventory, store));
-        return { ...described, ...(isSpared && { needsNoDocker: true }), dockerEndpoint: engine, workerVersion };
-      },
-    }),
-    ...createObserveActivities(services),
-    ...createHistoryActivities(services),
-    ...createSupportActivities({
-      ...services,
-      tables: createClusterTables(apiClients),
-      histories: createWorkflowHistories({ client: client.workflow, clusterWorkflowId, clusterQuery: clusterQuery.name }),
-      observe: (asked): Promise<ClusterObservation> => routed.observeCluster(asked),
-    }),
-    ...ofPlans,
-    // A cluster that did not answer when the worker started is compared with the store before the planner acts on its first answer.
-    observePlanFacts: async (request: Parameters<typeof ofPlans.observePlanFacts>[0]) =>
-      (await Promise.all([ofPlans.observePlanFacts(request), keeper.compare(request.cluster.uid)]))[0],
-    ...createPreviewActivities({ ...services, apiClients }),
-    ...createNoticeActivities({
-      ...defined({ webhook: config.webhook, webUi: config.webUi }),
-      namespace: client.options.namespace,
-      count: countNotices(),
-    }),
-    ...createAdoptActivities({ ...services, ...hosts }, marks),
-    planClusterRelease,
-    ...ofInventory,
-    runReinstall: (request: { readonly name: string }) =>
-      assertOwnHost(fence, hosts.inventory, request.name).then(() => ofInventory.runReinstall(request)),
-    ...createAdoptKubeadmActivities({
-      ...services,
-      ...hosts,
-      addresses: providers.ssh.addresses,
-      isServing: isServingOnHosts(hosts.inventory),
-    }),
-    ...createProvisionerActivities({ ...hosts, store, records, isTaken: isHeld, now }),
-    ...createCommandActivities({ client: client.workflow, start: clusterStart }),
-    ...createContinuationActivities(services, keeper),
-  };
   // Workers on several hosts can share the store only if it is PostgreSQL.
   const isShared = config.store.kind !== 'directory';
   const runOn = createRunOnHost(client, {
@@ -261,12 +133,6 @@ export async function composeActivities(
     taskQueue: controlTaskQueue,
     hostQueue: hostTaskQueue,
     unlisted: startUnlisted,
-  });
-  const routed = routeToHosts(local, {
-    ...services,
-    listHosts: async () => (isShared ? listProviderHosts(store) : [config.host]),
-    countClusters: (name) => countSubnets(store, name),
-    runOn,
   });
   const ledger = createLedger(store);
   const autoscaler = composeAutoscaler({
@@ -281,43 +147,42 @@ export async function composeActivities(
     uptime,
     now,
   });
-  const host = {
-    // This host's task queue also runs the activities that workers on other hosts forward to it.
-    ...Object.fromEntries(Object.entries(local).filter(([name]) => name in routed)),
-    ...createJoinActivities(services.destination),
-    ...createAutoscalerActivities(autoscaler, ledger),
-    ...createNetworkActivities(services),
-    ...createInfrastructureActivities(services),
-    ...createFlannelActivities({
-      ...services,
-      namesNodeAddress: async (cluster) => (await hosts.inventory.listOf(cluster)).some((entry) => entry.host.nodeAddress !== undefined),
-    }),
-    ...createSoftwareActivities(services),
-    ...createBootstrapActivities({ ...services, etcdImageTag }),
-    ...createDetectorActivities(services),
-    ...createEgressActivities(services),
-    ...createLoginActivities(services),
-    ...createMirrorActivities(connectMirror),
-    ...createSettingsActivities(services),
-    ...createEndpointActivities(services),
-    ...createEtcdActivities(services),
-    ...createUpgradeActivities({ ...services, etcdImageTag }),
-    ...createPatchActivities(services),
-    ...createCertificateActivities(services),
-    ...createDefragmentActivities(services),
-    ...createRemediationActivities({ ...services, ...hosts }),
-    ...createRemovalActivities(services),
-    ...ofRelease,
-    ...createKubernetesActivities(services),
-    ...createHelmActivities({ ...services, apiClients }),
-    ...createSecretsKeyActivities(services),
-    ...createRecoveryActivities(services),
-    ...createReuseActivities(services),
-    ...createWebhookActivities(services),
-    ...createDrillActivities(serving),
-    ...createRehearsalActivities(serving),
-    ...createBackupActivities({ ...services, ...hosts }, workerVersion),
-  };
+  const activities = createActivities(services, {
+    store,
+    hosts,
+    fence,
+    marks,
+    keeper,
+    uptime,
+    autoscaler,
+    ledger,
+    apiClients,
+    connectMirror,
+    forgetNode,
+    recorded,
+    workerVersion,
+    etcdImageTag,
+    toolsOf: serverTools,
+    addresses: providers.ssh.addresses,
+    isTaken: isHeld,
+    steps: createStepLookup(client.workflow),
+    commands: { client: client.workflow, start: clusterStart },
+    histories: createWorkflowHistories({ client: client.workflow, clusterWorkflowId, clusterQuery: clusterQuery.name }),
+    notices: { ...defined({ webhook: config.webhook, webUi: config.webUi }), namespace: client.options.namespace, count: countNotices() },
+    routing: {
+      runOn,
+      listHosts: async () => (isShared ? listProviderHosts(store) : [config.host]),
+      countClusters: (name) => countSubnets(store, name),
+    },
+    findResting: (name) => findResting(client, name),
+    isUnderWay: ({ workflowId, runId }) => isRunning(client.workflow, workflowId, runId),
+    sendPage: (workflowId, ...page) => client.workflow.getHandle(workflowId).signal(pageSignal, ...page),
+    describe: async () => {
+      const described = await describeEngine(docker);
+      const isSpared = described.dockerVersion === undefined && (await usesOnlyHosts(hosts.inventory, store));
+      return { ...described, ...(isSpared && { needsNoDocker: true }), dockerEndpoint: engine, workerVersion };
+    },
+  });
   const prober = createProber({ ...hosts, records, now });
   const watch = composeWatch({
     prober,
@@ -331,12 +196,7 @@ export async function composeActivities(
   const { logger } = Runtime.instance();
   const warn = logger.warn.bind(logger);
   return {
-    control: {
-      ...local,
-      ...routed,
-      ...createFleetActivities({ ...services, store, routed, uptime, findResting: (name) => findResting(client, name) }),
-    },
-    host,
+    ...activities,
     keeper,
     /** Health checks of this host's control planes. */
     watch,

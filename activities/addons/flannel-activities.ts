@@ -21,6 +21,7 @@ import type { Images } from '../seams/images.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { copiesAtOnce } from '../providers/software-activities.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 const pinned = { flannel: flannelImage, policies: networkPoliciesImage };
 
@@ -70,7 +71,7 @@ export function createFlannelActivities({ provider, workload, namesNodeAddress =
     return images.filter((image) => !copied.includes(image));
   };
 
-  return {
+  return onHostQueue({
     /** Applies flannel's objects. A new DaemonSet gets the images of `machine`, and an existing one keeps its images. */
     async installNetworkAddon(request: Network & MachineTask & { readonly networkPolicies?: true }): Promise<void> {
       const hasPolicies = request.networkPolicies === true;
@@ -136,7 +137,7 @@ export function createFlannelActivities({ provider, workload, namesNodeAddress =
       );
       await workload.apply(apiAccess(request), objects, cancellationSignal());
     },
-  };
+  });
 }
 
 function objectsOf({ podCIDR, allocation, apiServerPort }: Network, { flannel, policies }: FlannelImages, usesNodeAddress: boolean) {

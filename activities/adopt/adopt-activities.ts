@@ -22,6 +22,7 @@ import type { Services } from '../runtime/services.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import { SecretNotFoundError } from '../store/errors.ts';
 import { adoptRunning } from './adopt-running.ts';
+import { toNamedCluster, withRoutes } from '../runtime/placement.ts';
 
 /** Finds what is left of a cluster whose record has only a part of its state: its machines and Nodes. Reads only. */
 export async function findAdoptable(
@@ -68,7 +69,7 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
     );
   };
 
-  return {
+  const activities = {
     /**
      * Reads the present Machines, versions and replicas of a cluster that has moved on, and updates its claims of addresses and hosts. Its
      * only change in the cluster is to delete the Nodes that `leftNodes` returns.
@@ -108,6 +109,7 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
       return { ...lost, desired, machines: all, keptAside, changes };
     },
   };
+  return withRoutes(activities, { findMovedCluster: toNamedCluster });
 }
 
 /** Takes the provider's machines for the Nodes of a cluster whose API does not answer, so that a restart or a recovery knows them all. */

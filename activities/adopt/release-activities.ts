@@ -3,8 +3,8 @@ import type { Host } from '../../domain/hosts/host.ts';
 import {
   clusterKeyPath,
   leaveHostScript,
-  requestServingCertificatesScript,
   unmarkNodesScript,
+  requestServingCertificatesScript,
 } from '../../domain/hosts/machine-scripts.ts';
 import type { Safeguards } from '../../api/safeguards.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -18,6 +18,7 @@ import { lastLines } from '../ssh/last-lines.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import { clusterOn, forgetHosts } from './behind-fence.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type Deps = HostDeps & {
   readonly records: Pick<ClusterRecords, 'load'>;
@@ -53,7 +54,7 @@ export function createClusterReleaseActivities({ inventory, runner, records, boo
     return failure === undefined ? [] : [`no control plane could change the cluster (${failure}). ${advice}`];
   };
 
-  return {
+  const { planClusterRelease, ...onHosts } = {
     /** @throws ClusterNotFoundError */
     planClusterRelease: async ({ cluster }: { readonly cluster: ClusterIdentity }): Promise<ClusterReleasePlan> => {
       const [record, entries, allPools] = await Promise.all([records.load(cluster.uid), inventory.list(), inventory.pools.list()]);
@@ -105,4 +106,5 @@ export function createClusterReleaseActivities({ inventory, runner, records, boo
       await forgetHosts(inventory, cluster);
     },
   };
+  return { planClusterRelease, ...onHostQueue(onHosts) };
 }

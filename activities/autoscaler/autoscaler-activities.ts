@@ -11,6 +11,7 @@ import type { Autoscaler } from './autoscaler.ts';
 import type { AutoscalerLedger } from './ledger.ts';
 import { DecisionNotFoundError } from './errors.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type Stored = { readonly cluster: ClusterIdentity; readonly decision: string };
 type Changes = { readonly changes: readonly GroupChange[] };
@@ -22,7 +23,7 @@ export function createAutoscalerActivities(autoscaler: Autoscaler, ledger: Autos
     return toLedgerEntry(id, input, decideAutoscaling(input));
   };
 
-  return {
+  return onHostQueue({
     /**
      * Stores the result of an autoscaler decision and returns its node group changes. If the caller passes no result (`decided`), computes
      * it from the stored input, so that a retry gives the same answer.
@@ -72,5 +73,5 @@ export function createAutoscalerActivities(autoscaler: Autoscaler, ledger: Autos
     async readAutoscalerLedger({ cluster }: { readonly cluster: ClusterIdentity }): Promise<{ readonly entries: readonly LedgerEntry[] }> {
       return { entries: await ledger.list(cluster.uid) };
     },
-  };
+  });
 }

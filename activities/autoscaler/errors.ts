@@ -1,4 +1,6 @@
-export class DecisionNotFoundError extends Error {
+import { FinalError } from '../runtime/final-error.ts';
+
+export class DecisionNotFoundError extends FinalError {
   override readonly name = 'DecisionNotFoundError';
 
   constructor(cluster: string, id: string) {
@@ -8,7 +10,7 @@ export class DecisionNotFoundError extends Error {
   }
 }
 
-export class NotScaledError extends Error {
+export class NotScaledError extends FinalError {
   override readonly name = 'NotScaledError';
 
   constructor(cluster: string) {

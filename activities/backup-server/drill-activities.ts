@@ -10,11 +10,12 @@ import { askServing } from '../etcd/ask-serving.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { defined } from '../../api/defined.ts';
 import { takeTurns } from '../runtime/take-turns.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 export function createDrillActivities(deps: ServingDeps & Pick<Services, 'members' | 'drills'>) {
   // Clusters with the same schedule would otherwise start all their API servers at once.
   const inTurn = takeTurns();
-  return {
+  return onHostQueue({
     async readNewestBackup({ cluster }: { readonly cluster: ClusterIdentity }): Promise<ReadReport & { readonly id: string }> {
       reportProgress({ phase: 'drill', waitingFor: 'the drills of other clusters' });
       return inTurn(cancellationSignal(), async () => {
@@ -42,5 +43,5 @@ export function createDrillActivities(deps: ServingDeps & Pick<Services, 'member
       defined({ record: await deps.drills.find(uid) }),
 
     saveDrill: ({ cluster, drill }: { readonly cluster: ClusterIdentity; readonly drill: Drill }) => deps.drills.save(cluster, drill),
-  };
+  });
 }

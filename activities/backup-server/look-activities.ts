@@ -15,6 +15,7 @@ import { apiAccess } from '../kubernetes/api-access.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { diffObjects } from './diff-objects.ts';
 import { exportObjects } from './export-objects.ts';
+import { ignoreAway, toNamedCluster, withRoutes } from '../runtime/placement.ts';
 
 type Deps = ServingDeps &
   Pick<Services, 'now'> & {
@@ -54,7 +55,7 @@ export function createLookActivities(deps: Deps) {
     await records.appendJournal(uid, { ...what, id: workflowId, at: now(), actor, reason });
   };
 
-  return {
+  const activities = {
     /** Opens, exports or compares a backup. The answer goes to the workflow in pages that only the CLI can read. */
     async lookIntoBackup(task: Task): Promise<ReadReport> {
       const { look } = task;
@@ -76,6 +77,13 @@ export function createLookActivities(deps: Deps) {
       });
     },
   };
+  return withRoutes(activities, {
+    // Only the cluster's provider host can compare with it, but any can read its backup.
+    async lookIntoBackup({ cluster: name, look }, router) {
+      const there = toNamedCluster({ name }, router);
+      return look.verb === 'diff' ? there : ((await there.catch(ignoreAway)) ?? router.runOn(undefined));
+    },
+  });
 }
 
 /** Cuts a text into pages that, joined, are a gzip stream. */

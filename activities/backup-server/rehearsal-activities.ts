@@ -13,12 +13,14 @@ import { extraArgs } from '../../domain/kubeadm/extra-args.ts';
 import { findLastWords } from '../../domain/kubeadm/last-words.ts';
 import { takeTurns } from '../runtime/take-turns.ts';
 import { writeFlag } from '../../domain/backup/temporary-flags.ts';
+import { FinalError } from '../runtime/final-error.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type Deps = ServingDeps & Parameters<typeof revealSecret>[0];
 type Task = { readonly backup: string; readonly version: string; readonly desired: DesiredCluster };
 
 /** The next version does not start with a cluster's settings and data, or cannot read them. */
-class RehearsalFailedError extends Error {
+class RehearsalFailedError extends FinalError {
   override readonly name = 'RehearsalFailedError';
 
   constructor({ version, backup }: Task, words: string) {
@@ -57,7 +59,7 @@ export function createRehearsalActivities(deps: Deps) {
     }
   };
 
-  return {
+  return onHostQueue({
     /**
      * Starts the etcd and API server of `version` with the manifest's settings on a backup, and reads every object.
      * @throws RehearsalFailedError
@@ -66,7 +68,7 @@ export function createRehearsalActivities(deps: Deps) {
       reportProgress({ phase: 'rehearsal', waitingFor: 'the rehearsals of other clusters' });
       return inTurn(cancellationSignal(), () => rehearse(task));
     },
-  };
+  });
 }
 
 async function revealFiles(deps: Deps, { controlPlane }: DesiredCluster): Promise<Files> {

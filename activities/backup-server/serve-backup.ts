@@ -15,6 +15,7 @@ import { startApiServer } from './start-api-server.ts';
 import { unpackBackup } from '../backup/verify-backup.ts';
 import { unsealKeys } from '../backup/backup-key.ts';
 import { supportedMinors } from '../../api/versions.mjs';
+import { FinalError } from '../runtime/final-error.ts';
 
 /** Paths of one Kubernetes version's programs on this host. */
 export type ServerTools = EtcdTools & { readonly 'kube-apiserver': string };
@@ -25,7 +26,7 @@ export type ServingDeps = Pick<Services, 'catalog' | 'keys' | 'box'> & { readonl
 export type BackupReference = { readonly cluster: string; readonly id: string; readonly key?: string };
 
 /** The worker's host lacks a program or disk space. Nothing was started. */
-export class BackupNotOpenedError extends Error {
+export class BackupNotOpenedError extends FinalError {
   override readonly name = 'BackupNotOpenedError';
 }
 

@@ -21,6 +21,7 @@ import { cancellationSignal, currentAttempt, reportProgress, reportOutput } from
 import type { SnapshotPart, TakenSnapshot } from '../seams/etcd-snapshots.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 export type SnapshotTask = { readonly cluster: ClusterIdentity; readonly machine: Machine; readonly id: string };
 export type UploadTask = SnapshotTask & {
@@ -73,7 +74,7 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
     (onChunk) =>
       snapshots.read(sshTarget(task), { id: task.id, part }, { signal: cancellationSignal(), onChunk });
 
-  return {
+  return onHostQueue({
     /** @throws NoSnapshotMemberError */
     async chooseSnapshotMember(request: {
       cluster: ClusterIdentity;
@@ -135,7 +136,7 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
     async discardSnapshot(task: SnapshotTask): Promise<void> {
       await snapshots.discard(sshTarget(task), { id: task.id }, cancellationSignal());
     },
-  };
+  });
 
   async function findListed(key: string, signal: AbortSignal): Promise<ListedBackup> {
     const beginning = await destination.readBeginning(key, HEADER_LIMIT_BYTES, signal);

@@ -1,3 +1,5 @@
+import { FinalError } from '../runtime/final-error.ts';
+
 /** Errors of taking, reading and checking backups. */
 
 /** The backup is incomplete, because an upload or a copy was interrupted. */
@@ -62,7 +64,7 @@ export class ForeignBackupError extends Error {
   }
 }
 
-export class BackupNotFoundError extends Error {
+export class BackupNotFoundError extends FinalError {
   override readonly name = 'BackupNotFoundError';
 
   /** @param others number of the cluster's other files in the destination, which `backup list` shows */
@@ -76,7 +78,7 @@ export class BackupNotFoundError extends Error {
 }
 
 /** The cluster has no backup, but an earlier cluster with its name has one. */
-export class OnlyFormerBackupError extends Error {
+export class OnlyFormerBackupError extends FinalError {
   override readonly name = 'OnlyFormerBackupError';
 
   constructor(cluster: string, id: string) {
@@ -98,17 +100,17 @@ export class NoSnapshotMemberError extends Error {
 }
 
 /** The backup destination rejects the credentials, or they lack a permission. */
-export class BackupCredentialsError extends Error {
+export class BackupCredentialsError extends FinalError {
   override readonly name = 'BackupCredentialsError';
 }
 
 /** The backup destination has no free space. */
-export class BackupDestinationFullError extends Error {
+export class BackupDestinationFullError extends FinalError {
   override readonly name = 'BackupDestinationFullError';
 }
 
 /** The bucket or directory for backups does not exist. */
-export class BackupDestinationMissingError extends Error {
+export class BackupDestinationMissingError extends FinalError {
   override readonly name = 'BackupDestinationMissingError';
 }
 

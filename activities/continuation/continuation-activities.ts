@@ -2,10 +2,11 @@ import { ClusterNotFoundError } from '../requests/request-errors.ts';
 import type { Services } from '../runtime/services.ts';
 import type { Asker } from './continue-cluster.ts';
 import type { WorkflowKeeper } from './workflow-keeper.ts';
+import { toNamedCluster, withRoutes } from '../runtime/placement.ts';
 
 /** Lets commands ask for what each worker does by itself: continuing clusters and fleets from the store. */
 export function createContinuationActivities({ records }: Pick<Services, 'records'>, keeper: WorkflowKeeper) {
-  return {
+  const activities = {
     continueAll: () => keeper.continueAll(),
     listUnmanaged: () => keeper.listUnmanaged(),
 
@@ -21,4 +22,5 @@ export function createContinuationActivities({ records }: Pick<Services, 'record
       return { identity: record.identity, machines: record.machines.length, hasMovedOn: record.work?.movedOn !== undefined };
     },
   };
+  return withRoutes(activities, { continueCluster: toNamedCluster });
 }

@@ -1,3 +1,5 @@
+import { FinalError } from '../runtime/final-error.ts';
+
 /** No Docker engine answers. Nothing was changed. */
 export class DockerUnreachableError extends Error {
   override readonly name = 'DockerUnreachableError';
@@ -26,12 +28,12 @@ export class DockerRequestError extends Error {
 }
 
 /** A Docker object with the wanted name belongs to another installation or cluster, or was created by hand. It was not changed. */
-export class OwnedByAnotherError extends Error {
+export class OwnedByAnotherError extends FinalError {
   override readonly name = 'OwnedByAnotherError';
 }
 
 /** The engine has no image for this Kubernetes version. Nothing was changed. */
-export class VersionNotAvailableError extends Error {
+export class VersionNotAvailableError extends FinalError {
   override readonly name = 'VersionNotAvailableError';
 }
 
@@ -41,6 +43,6 @@ export class AllocationError extends Error {
 }
 
 /** The engine's host cannot run a Machine. */
-export class EngineNotSuitableError extends Error {
+export class EngineNotSuitableError extends FinalError {
   override readonly name = 'EngineNotSuitableError';
 }

@@ -7,6 +7,7 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 const atOnce = 10;
 
@@ -21,7 +22,7 @@ type Request = ClusterScope & {
 };
 
 export function createEgressActivities({ bootstrapper, secrets }: Services) {
-  return {
+  return onHostQueue({
     /** Writes the manifest's ClusterEgress to Machines, or removes its files if the manifest has none. */
     async configureEgress(request: Request): Promise<void> {
       const { cluster, allocation, desired, machines, only, beforeSoftware } = request;
@@ -34,5 +35,5 @@ export function createEgressActivities({ bootstrapper, secrets }: Services) {
         return bootstrapper.configureEgress(sshTarget({ cluster, machine }), setup, cancellationSignal());
       });
     },
-  };
+  });
 }

@@ -11,6 +11,7 @@ import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type EtcdTask = ClusterScope & { readonly machines: readonly Machine[] };
 
@@ -20,7 +21,7 @@ const pollMs = 1000;
 
 /** Activities that free the unused space in etcd's databases. */
 export function createDefragmentActivities({ members }: Services) {
-  return {
+  return onHostQueue({
     /** Chooses the member to defragment after those in `done`. Answers `wait` only if the members have not become healthy in time. */
     async chooseMemberToDefragment(task: EtcdTask & { readonly done: readonly string[] }): Promise<Defragmentation> {
       const signal = cancellationSignal();
@@ -53,5 +54,5 @@ export function createDefragmentActivities({ members }: Services) {
       }
       return defined({ space });
     },
-  };
+  });
 }

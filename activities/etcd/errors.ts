@@ -1,4 +1,5 @@
 import { type EtcdSpace, describeSpace } from '../../domain/state/etcd-space.ts';
+import { FinalError } from '../runtime/final-error.ts';
 
 /** The members of etcd report different member lists. No Machine joins until a user has checked them. */
 export class MemberListsDifferError extends Error {
@@ -19,7 +20,7 @@ export class MembershipRefusedError extends Error {
 }
 
 /** etcd's alarm NOSPACE stays, because the database is as large as its quota even after a defragmentation. */
-export class EtcdFullError extends Error {
+export class EtcdFullError extends FinalError {
   override readonly name = 'EtcdFullError';
 
   constructor(space: EtcdSpace) {

@@ -11,6 +11,7 @@ import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { SshTarget } from '../seams/command-runner.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type MemberTask = MachineTask & { readonly machines: readonly Machine[] };
 
@@ -20,7 +21,7 @@ const pollMs = 1000;
 export function createEtcdActivities({ members }: Services) {
   const observe = (task: MemberTask) => askOthers(task, (via, signal) => members.observe(via, signal));
 
-  return {
+  return onHostQueue({
     async waitForHealthyMembers(task: MemberTask): Promise<void> {
       const signal = cancellationSignal();
       for (;;) {
@@ -97,7 +98,7 @@ export function createEtcdActivities({ members }: Services) {
         if (decision.action === 'remove') await members.remove(via, decision.memberId, signal);
       });
     },
-  };
+  });
 }
 
 /** Tries `ask` on each control-plane Machine until one answers. Skips the Machine whose etcd membership is being changed. */

@@ -23,9 +23,10 @@ import { renderChart, type ChartWithValues } from './render-chart.ts';
 import { hideValues } from './hide-values.ts';
 import { discardRevision, fingerprintLabel, listRevisions, readRecord, revisionLabel, type StoredRevision } from './revisions.ts';
 import type { HelmFolder } from './run-helm.ts';
+import { FinalError } from '../runtime/final-error.ts';
 
 /** helm has waited in vain, or would. Another attempt would only wait as long again. */
-export class HelmGaveUpError extends Error {
+export class HelmGaveUpError extends FinalError {
   override readonly name = 'HelmGaveUpError';
 }
 

@@ -28,6 +28,7 @@ import { waitForWorkloads } from '../kubernetes/wait-for-workloads.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type Task = ClusterScope & { readonly desired: DesiredCluster; readonly mayLose?: readonly string[] };
 type Install = Task & { readonly release: HelmRelease };
@@ -104,7 +105,7 @@ export function createHelmActivities(deps: Services & { readonly apiClients: Ret
     }
   };
 
-  return {
+  return onHostQueue({
     /** @throws HelmFailedError with helm's words, but without the release's values; HelmGaveUpError */
     async installRelease(task: Install): Promise<Installed> {
       const { release, desired, allocation } = task;
@@ -132,7 +133,7 @@ export function createHelmActivities(deps: Services & { readonly apiClients: Ret
     async uninstallRelease(task: Task & { readonly installed: InstalledRelease }): Promise<Changed> {
       return hasApi(task) ? onCluster(task, task.installed, {}, takeReleaseBack) : simulateUninstall(targetOf(task, task.installed));
     },
-  };
+  });
 }
 
 function hasApi({ desired }: Task): boolean {

@@ -25,6 +25,7 @@ import { renderChart, reusesValues } from './render-chart.ts';
 import { renderValues } from './render-values.ts';
 import { listRevisions, readRecord } from './revisions.ts';
 import { readSimulated } from './simulate-release.ts';
+import { toCluster, withRoutes } from '../runtime/placement.ts';
 
 type Request = {
   /** The specification with secrets that the worker can read: sealed, or in the store. */
@@ -56,7 +57,7 @@ const lateNetwork = `it waits for Ready Nodes. If it is the Pod network, annotat
 
 export function createPreviewActivities(deps: Deps) {
   const observe = createObserver({ now: deps.now, patienceMs: dataPatienceMs });
-  return {
+  const activities = {
     /** Renders the charts of a plan with their values, and compares them with the cluster. Changes nothing. */
     async previewReleases(request: Request): Promise<readonly Previewed[]> {
       const { desired, scope, coming, leaving } = request;
@@ -80,6 +81,9 @@ export function createPreviewActivities(deps: Deps) {
       return previews;
     },
   };
+  return withRoutes(activities, {
+    previewReleases: ({ scope }, router) => (scope === undefined ? router.runOn(undefined) : toCluster(scope, router)),
+  });
 }
 
 async function previewUninstall(deps: Deps, { desired, stored, hasApi, look }: Context, release: InstalledRelease): Promise<Previewed> {

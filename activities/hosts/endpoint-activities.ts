@@ -17,6 +17,7 @@ import { cancellationSignal } from '../runtime/progress.ts';
 import { clusterEndpoint, describeAddress } from '../../domain/network/reach.ts';
 import { endpointOf, isServedBySlipway } from '../../domain/rollout/endpoint-move.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 const timeoutMs = (answerWithinSeconds + 20) * 1000;
 const unmoved = 'No client was moved to it.';
@@ -30,7 +31,7 @@ export function createEndpointActivities({ provider, runner, workload }: Service
     throw new CommandFailedError({ target, what, result, next: 'The former endpoint is unchanged.' });
   };
 
-  return {
+  return onHostQueue({
     /** Adds the endpoint's name to the certificate of a control plane's API server. All its other names stay. */
     async certifyEndpoint(task: MachineTask & { readonly desired: DesiredCluster }): Promise<void> {
       const { host } = endpointOf(task.allocation);
@@ -94,5 +95,5 @@ export function createEndpointActivities({ provider, runner, workload }: Service
     async removeEndpoint(scope: ClusterScope): Promise<void> {
       await provider.endpoint.remove?.(scope, cancellationSignal());
     },
-  };
+  });
 }

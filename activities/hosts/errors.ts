@@ -1,7 +1,8 @@
 import { howToFree } from '../../domain/hosts/match-host.ts';
 import type { HostClaim } from '../../domain/hosts/host.ts';
+import { FinalError } from '../runtime/final-error.ts';
 
-export class HostNotFoundError extends Error {
+export class HostNotFoundError extends FinalError {
   override readonly name = 'HostNotFoundError';
 
   constructor(host: string) {
@@ -9,7 +10,7 @@ export class HostNotFoundError extends Error {
   }
 }
 
-export class HostInUseError extends Error {
+export class HostInUseError extends FinalError {
   override readonly name = 'HostInUseError';
 
   constructor(host: string, claim: HostClaim) {
@@ -20,7 +21,7 @@ export class HostInUseError extends Error {
 }
 
 /** The manifest names this host for the load balancer, but the host is cordoned, in quarantine or otherwise unusable. */
-export class HostRefusedError extends Error {
+export class HostRefusedError extends FinalError {
   override readonly name = 'HostRefusedError';
 
   constructor(host: string, cluster: string, reason: string) {
@@ -31,7 +32,7 @@ export class HostRefusedError extends Error {
 }
 
 /** The host is not, or no longer, claimed for this Machine. It was not touched. */
-export class HostNotClaimedError extends Error {
+export class HostNotClaimedError extends FinalError {
   override readonly name = 'HostNotClaimedError';
 
   /** @param host undefined if the claimant has no host at all */
@@ -46,7 +47,7 @@ export class HostNotClaimedError extends Error {
 }
 
 /** The inventory has no free host that meets the requirements. */
-export class NoHostError extends Error {
+export class NoHostError extends FinalError {
   override readonly name = 'NoHostError';
 
   /** @param lack says which hosts are missing, "2 Machines have no host: …" */
@@ -56,7 +57,7 @@ export class NoHostError extends Error {
 }
 
 /** A command on a host failed because its disk is full. */
-export class HostDiskFullError extends Error {
+export class HostDiskFullError extends FinalError {
   override readonly name = 'HostDiskFullError';
 
   /**
@@ -80,7 +81,7 @@ export class HostPowerError extends Error {
 }
 
 /** The host does not answer and has no power commands, so Slipway cannot restart it. */
-export class HostOutOfReachError extends Error {
+export class HostOutOfReachError extends FinalError {
   override readonly name = 'HostOutOfReachError';
 
   constructor(host: string) {
@@ -105,7 +106,7 @@ export class HostNotBackError extends Error {
  * A file of the cluster's certificate authorities on a host is missing or invalid. The message never contains the
  * file's content.
  */
-export class PkiUnreadableError extends Error {
+export class PkiUnreadableError extends FinalError {
   override readonly name = 'PkiUnreadableError';
 
   constructor(host: string, file: string, reason: string) {
@@ -123,7 +124,7 @@ export class OwnersEndpointError extends Error {
 }
 
 /** Slipway refuses an in-place upgrade that would overwrite packages and settings installed by other means. */
-export class NotInstalledBySlipwayError extends Error {
+export class NotInstalledBySlipwayError extends FinalError {
   override readonly name = 'NotInstalledBySlipwayError';
 
   constructor(host: string, machine: string) {
@@ -134,16 +135,16 @@ export class NotInstalledBySlipwayError extends Error {
 }
 
 /** A host cannot take its pool's image, or did not answer in time with it. */
-export class HostImageError extends Error {
+export class HostImageError extends FinalError {
   override readonly name = 'HostImageError';
 }
 
 /** A host's system could not be installed anew. */
-export class ReinstallError extends Error {
+export class ReinstallError extends FinalError {
   override readonly name = 'ReinstallError';
 }
 
 /** An endpoint cannot work until a person changes the manifest or the network. */
-export class EndpointError extends Error {
+export class EndpointError extends FinalError {
   override readonly name = 'EndpointError';
 }

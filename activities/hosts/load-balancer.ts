@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { balancerStatusScript, tryAddressScript } from '../../domain/hosts/balancer-scripts.ts';
-import { explainHolders, explainBalancerStatus, mergeBackends, parseStanding } from '../../domain/hosts/balancer-state.ts';
+import { explainHolders, explainBalancerStatus, mergeBackends, parseBalancerState } from '../../domain/hosts/balancer-state.ts';
 import { balancerPaths } from '../../domain/hosts/balancer-units.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import { isOrdered, type ClusterAllocation } from '../../domain/network/cluster-network.ts';
@@ -77,15 +77,15 @@ export function createHostLoadBalancer(
     const script = tryAddressScript({ address: endpoint.host, port: endpoint.port });
     const until = performance.now() + (deps.serveTimeoutMs ?? serveTimeoutMs);
     for (;;) {
-      const standings = await Promise.all(
+      const balancers = await Promise.all(
         carriers.map(async ({ host }) =>
-          parseStanding(
+          parseBalancerState(
             host.name,
             (await run(host, 'connecting to the virtual address', script, { signal, timeoutMs: changeTimeoutMs })).stdout,
           ),
         ),
       );
-      const problem = explainBalancerStatus(standings, { address: endpoint.host, port: endpoint.port });
+      const problem = explainBalancerStatus(balancers, { address: endpoint.host, port: endpoint.port });
       if (problem === undefined) return;
       if (performance.now() > until) throw new LoadBalancerError(`${problem}. The load balancer is unchanged, and Slipway retries.`);
       await delay(500, undefined, { signal });
@@ -128,8 +128,8 @@ export function createHostLoadBalancer(
       const options = { signal, timeoutMs: lookTimeoutMs };
       const { answers, silent } = await askAll(await findOwn({ cluster, allocation }), async (host) => {
         const { stdout } = await run(host, 'checking the load balancer', balancerStatusScript(endpoint.host), options);
-        const standing = parseStanding(host.name, stdout);
-        return { ...standing, backends: standing.running ? backendStates(await haproxyOn(host, endpoint, options).talk([])) : [] };
+        const balancer = parseBalancerState(host.name, stdout);
+        return { ...balancer, backends: balancer.running ? backendStates(await haproxyOn(host, endpoint, options).talk([])) : [] };
       });
       if (answers.length === 0) throw silent[0];
       if (!answers.some(({ running }) => running)) return [];

@@ -19,6 +19,7 @@ import {
 } from '../runtime/progress.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { askKubelet, whileWatchingKubelet } from '../watch/watch-kubelet.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 /**
  * Matches lines of kubeadm's output such as "Waiting for the kubelet to perform the TLS Bootstrap" and "The kubelet is
@@ -42,7 +43,7 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
   const { bootstrapper, secrets, credentials } = deps;
   const writeBootstrapData = createBootstrapDataWriter(deps);
 
-  return {
+  return onHostQueue({
     /**
      * Gives the Machine a new bootstrap credential for its kubelet, because the old one may have expired when a
      * bootstrap resumes. A kubelet that has its certificate ignores it.
@@ -101,5 +102,5 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
       const failed = (['before', 'after'] as const).find((when) => result.stdout.includes(nothingUndone[when]));
       return failed === undefined ? undefined : { undone: false, failed };
     },
-  };
+  });
 }

@@ -3,6 +3,7 @@ import { EXIT_TIMED_OUT } from '../ssh/durable-status.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandResult } from '../seams/command-runner.ts';
+import { FinalError } from '../runtime/final-error.ts';
 
 /** A Machine has none of the certificates that were asked for. */
 export class CertificateUnreadableError extends Error {
@@ -14,7 +15,7 @@ export class CertificateUnreadableError extends Error {
 }
 
 /** kubeadm has succeeded, but a certificate still expires soon. Another renewal would end the same way. */
-export class NotRenewedError extends Error {
+export class NotRenewedError extends FinalError {
   override readonly name = 'NotRenewedError';
 
   constructor(machine: string, endsAt: number) {
@@ -25,7 +26,7 @@ export class NotRenewedError extends Error {
 }
 
 /** node-problem-detector does not start with the given monitors. */
-export class DetectorFailedError extends Error {
+export class DetectorFailedError extends FinalError {
   override readonly name = 'DetectorFailedError';
 
   constructor(machine: string, said: string) {
@@ -34,7 +35,7 @@ export class DetectorFailedError extends Error {
 }
 
 /** A control-plane component or a kubelet rejects a setting of the manifest. A retry would fail the same way. */
-export class SettingRefusedError extends Error {
+export class SettingRefusedError extends FinalError {
   override readonly name = 'SettingRefusedError';
 
   constructor({ machine, command, reasons }: { readonly machine: string; readonly command: string; readonly reasons: readonly string[] }) {
@@ -45,7 +46,7 @@ export class SettingRefusedError extends Error {
 }
 
 /** A running Machine did not work with new settings, and has its former ones again. */
-export class SettingsRestoredError extends Error {
+export class SettingsRestoredError extends FinalError {
   override readonly name = 'SettingsRestoredError';
 
   constructor(machine: string, said: string) {
@@ -58,7 +59,7 @@ export class SettingsRestoredError extends Error {
 }
 
 /** kubeadm failed on a Machine. Running it again without a change would fail too. */
-export class KubeadmFailedError extends Error {
+export class KubeadmFailedError extends FinalError {
   override readonly name = 'KubeadmFailedError';
 
   constructor({ machine, command, result }: { readonly machine: string; readonly command: string; readonly result: CommandResult }) {
@@ -83,7 +84,7 @@ function lastPhase(stdout: string): string {
 }
 
 /** A host has no package sources, or no package manager. Looking for updates again would fail too. */
-export class NoPackageSourcesError extends Error {
+export class NoPackageSourcesError extends FinalError {
   override readonly name = 'NoPackageSourcesError';
 
   constructor(machine: string) {
@@ -94,7 +95,7 @@ export class NoPackageSourcesError extends Error {
 }
 
 /** The package manager could not install a host's updates. Running it again without a change would fail too. */
-export class UpdatesFailedError extends Error {
+export class UpdatesFailedError extends FinalError {
   override readonly name = 'UpdatesFailedError';
 
   constructor(machine: string, { exitCode, stdout, stderr }: CommandResult) {
@@ -106,7 +107,7 @@ export class UpdatesFailedError extends Error {
 }
 
 /** containerd's own configuration cannot be combined with a ClusterEgress. A retry would fail the same way. */
-export class ContainerdConfigError extends Error {
+export class ContainerdConfigError extends FinalError {
   override readonly name = 'ContainerdConfigError';
 
   constructor(machine: string) {
@@ -117,7 +118,7 @@ export class ContainerdConfigError extends Error {
 }
 
 /** An API server has not accepted a ClusterLogin. A retry fails in the same way until the manifest or the provider changes. */
-export class LoginRefusedError extends Error {
+export class LoginRefusedError extends FinalError {
   override readonly name = 'LoginRefusedError';
 
   constructor(machine: string, log: string) {

@@ -3,9 +3,10 @@ import type { MachineTask } from '../providers/infrastructure-activities.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 export function createLoginActivities({ bootstrapper }: Pick<Services, 'bootstrapper'>) {
-  return {
+  return onHostQueue({
     /**
      * Gives a Machine's API server the manifest's ClusterLogin, or takes it away. `left` says why that is not possible for this Machine.
      * @throws LoginRefusedError
@@ -17,5 +18,5 @@ export function createLoginActivities({ bootstrapper }: Pick<Services, 'bootstra
       const left = await bootstrapper.configureLogin(sshTarget(task), setup, cancellationSignal());
       return { left: left === undefined ? [] : [left] };
     },
-  };
+  });
 }

@@ -19,6 +19,7 @@ import { type CommandTask, attemptGeneration, cancellationSignal, reportOutput }
 import type { MachineTask } from '../providers/infrastructure-activities.ts';
 import { createKnownSecretFilter } from '../store/known-secrets.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type SettingsTask = MachineTask & CommandTask & { readonly desired: DesiredCluster; readonly changed: readonly string[] };
 
@@ -38,7 +39,7 @@ export function createSettingsActivities({ bootstrapper, secrets }: Pick<Bootstr
     ];
   };
 
-  return {
+  return onHostQueue({
     /**
      * Gives a running Machine the manifest's settings for the `changed` parts of its template.
      * @throws SettingsRestoredError; KubeadmFailedError if the Machine does not come back with its former settings either
@@ -74,7 +75,7 @@ export function createSettingsActivities({ bootstrapper, secrets }: Pick<Bootstr
       const result = { exitCode, stdout: withoutSecrets(stdout), stderr: withoutSecrets(stderr) };
       throw new KubeadmFailedError({ machine: machine.name, command: 'the change of settings', result });
     },
-  };
+  });
 }
 
 /** Returns the settings of joinConfiguration. The Machine that ran `kubeadm init` also keeps those of initConfiguration. */

@@ -28,6 +28,7 @@ import { cancellationSignal, reportProgress, attemptGeneration, type CommandTask
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type UpgradeTask = (MachineTask & CommandTask) & {
   readonly desired: DesiredCluster;
@@ -75,7 +76,7 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
     throw new KubeadmFailedError({ machine: machine.name, command: phase, result });
   };
 
-  return {
+  return onHostQueue({
     /**
      * Uploads the configuration that Machines of this version read when they join. `node` names an existing Node.
      * @throws KubeadmFailedError
@@ -158,5 +159,5 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
         onProgress: (waitingFor) => reportProgress({ phase: addonsRolledOut, waitingFor }),
       });
     },
-  };
+  });
 }

@@ -8,6 +8,7 @@ import {
 import { readUpTo } from '../../api/read/read-up-to.ts';
 import { parseJson } from '../store/store-json.ts';
 import { ApiBusyError, ApiUnreachableError } from './errors.ts';
+import { FinalError } from '../runtime/final-error.ts';
 
 const MEBIBYTE = 1024 * 1024;
 
@@ -15,7 +16,7 @@ const MEBIBYTE = 1024 * 1024;
 export const ANSWER_BYTES = 32 * MEBIBYTE;
 
 /** An API server's response exceeded the size limit and was not read to its end. A retry would not help. */
-export class AnswerTooLargeError extends Error {
+export class AnswerTooLargeError extends FinalError {
   override readonly name = 'AnswerTooLargeError';
 
   constructor(asked: string, limit: number) {

@@ -5,7 +5,7 @@ import { decideDrain, decidePods, nameOf, type PodDecision } from '../../domain/
 import type { EvictionAnswer } from '../../domain/drain/drain-pod.ts';
 import { needsNamespaces } from '../../domain/drain/drain-rules.ts';
 import { dnsNamespace, isDnsPod, keepDns } from '../../domain/drain/keep-dns.ts';
-import type { NodeStanding } from '../../domain/drain/node-standing.ts';
+import type { NodeReachability } from '../../domain/drain/node-reachability.ts';
 import type { Progress } from '../runtime/progress.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
@@ -38,31 +38,31 @@ export async function drain(request: {
   /** The MachineDrainRules that select the Node's Machine. */
   readonly rules: readonly DrainRule[];
   readonly signal: AbortSignal;
-  readonly lookAtNode: () => Promise<NodeStanding>;
+  readonly lookAtNode: () => Promise<NodeReachability>;
   readonly elapsedMs: () => number;
   readonly timeoutMs?: number;
   readonly onProgress: (progress: Omit<Progress, 'phase'>) => void;
 }): Promise<DrainResult> {
   const { maintenance, access, node, rules, signal, timeoutMs } = request;
   for (;;) {
-    const standing = await request.lookAtNode();
+    const reachability = await request.lookAtNode();
     const pods = await maintenance.listPods(access, node, signal);
     const namespaces = needsNamespaces(rules) ? await maintenance.listNamespaces(access, signal) : undefined;
     const dnsPods = pods.some(isDnsPod) ? (await maintenance.listPodsOfNamespace(access, dnsNamespace, signal)).filter(isDnsPod) : [];
-    const wanted = decidePods(pods, standing, { rules, ...defined({ namespaces }) });
+    const wanted = decidePods(pods, reachability, { rules, ...defined({ namespaces }) });
     const decisions = keepDns(wanted, { dnsPods, elapsedMs: request.elapsedMs(), ...defined({ timeoutMs }) });
-    const graceSeconds = standing === 'answers' ? undefined : unreachableGraceSeconds;
+    const graceSeconds = reachability === 'answers' ? undefined : unreachableGraceSeconds;
     const answers = new Map<string, EvictionAnswer>();
     // Evicts one Pod after the other, because a budget that allows one disruption refuses the second of two parallel requests.
     for (const { pod, action } of decisions) {
       if (action === 'evict') answers.set(pod.uid, await maintenance.evict(access, pod, signal, graceSeconds));
       if (action === 'delete') await maintenance.deletePod(access, pod, unreachableGraceSeconds, signal);
     }
-    if (standing === 'lost') return abandon(decisions);
+    if (reachability === 'lost') return abandon(decisions);
     const progress = decideDrain({ decisions, answers, elapsedMs: request.elapsedMs(), ...defined({ timeoutMs }) });
     switch (progress.action) {
       case 'done':
-        return { outcome: standing === 'answers' ? 'drained' : 'unreachable', left: progress.reasons.slice(0, 20) };
+        return { outcome: reachability === 'answers' ? 'drained' : 'unreachable', left: progress.reasons.slice(0, 20) };
       case 'timeout':
         return { outcome: 'timeout', left: progress.reasons.slice(0, 20) };
       case 'giveUp':

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { parseJson } from '../store/store-json.ts';
+import { FinalError } from '../runtime/final-error.ts';
 
 const shown = 5;
 
@@ -57,7 +58,7 @@ function describeFailed(failed: readonly string[]): string {
 }
 
 /** PodDisruptionBudgets or other rules prevent a Node's drain, and a retry would not help. No further Pod was evicted. */
-export class DrainImpossibleError extends Error {
+export class DrainImpossibleError extends FinalError {
   override readonly name = 'DrainImpossibleError';
 
   constructor(node: string, reasons: readonly string[]) {
@@ -69,7 +70,7 @@ export class DrainImpossibleError extends Error {
 }
 
 /** The add-ons were upgraded, but their new Pods do not become ready. Waiting longer would not help. */
-export class AddonsNotReadyError extends Error {
+export class AddonsNotReadyError extends FinalError {
   override readonly name = 'AddonsNotReadyError';
 
   constructor(cluster: string, { toCome, seconds }: { readonly toCome: readonly string[]; readonly seconds: number }) {

@@ -17,6 +17,7 @@ import { activityStartedAt, cancellationSignal, reportProgress } from '../runtim
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 import { tellOfNode, untilNodeReady, type NodeTask } from './until-node-ready.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 const pollMs = 250;
 /** How long to wait for a kubelet's serving certificate once its Node is Ready. After that, the periodic health check approves the CSR. */
@@ -44,7 +45,7 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
     if ((await kubeconfigs.list(scope.cluster.uid)).length === 0) return;
     await syncKubeconfigs({ workload, kubeconfigs, now }, { access: apiAccess(scope) }, cancellationSignal());
   };
-  return {
+  return onHostQueue({
     /** With `isNew`, also grants the kubeconfigs that were issued before the cluster had an API server. */
     async waitForApiServer(scope: ClusterScope & { readonly isNew?: true }): Promise<void> {
       const signal = cancellationSignal();
@@ -168,5 +169,5 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
         await sleep(4 * pollMs, undefined, { signal });
       }
     },
-  };
+  });
 }

@@ -2,9 +2,10 @@ import type { ConnectMirror } from './mirrors.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import { mirrorGroup } from '../../api/cluster-mirror.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 export function createMirrorActivities(connect: ConnectMirror) {
-  return {
+  return onHostQueue({
     /** Removes the mirror of a cluster that is released. Returns a failure as a warning, because a broken cluster can be released too. */
     async removeMirror(scope: Parameters<ConnectMirror>[0]): Promise<readonly string[]> {
       try {
@@ -16,5 +17,5 @@ export function createMirrorActivities(connect: ConnectMirror) {
         ];
       }
     },
-  };
+  });
 }

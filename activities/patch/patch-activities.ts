@@ -3,10 +3,11 @@ import type { MachineTask } from '../providers/infrastructure-activities.ts';
 import { cancellationSignal, attemptGeneration, type CommandTask, reportOutput } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 /** Activities that find and install operating system updates on a Machine's host. */
 export function createPatchActivities({ bootstrapper }: Services) {
-  return {
+  return onHostQueue({
     async findUpdates(task: MachineTask): Promise<SystemUpdates> {
       return bootstrapper.findUpdates(sshTarget(task), cancellationSignal());
     },
@@ -18,5 +19,5 @@ export function createPatchActivities({ bootstrapper }: Services) {
         { signal: cancellationSignal(), onOutput: reportOutput('updates') },
       );
     },
-  };
+  });
 }

@@ -8,10 +8,11 @@ import { attemptGeneration, cancellationSignal, type CommandTask, reportOutput }
 import type { Services } from '../runtime/services.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 /** Activities that give a Machine new certificates in place. */
 export function createCertificateActivities({ bootstrapper, credentials, now }: Services) {
-  return {
+  return onHostQueue({
     /** @throws KubeadmFailedError, NotRenewedError */
     async renewCertificates(task: MachineTask & CommandTask & Renewal): Promise<void> {
       const { part, desired, machine, generation: step } = task;
@@ -42,5 +43,5 @@ export function createCertificateActivities({ bootstrapper, credentials, now }: 
       if (result.exitCode === 0) return;
       throw new CommandFailedError({ target, what: 'restarting the kubelet', result, next: 'Its certificate is still expired.' });
     },
-  };
+  });
 }

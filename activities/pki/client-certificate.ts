@@ -23,9 +23,10 @@ import {
   KEY_ALGORITHM,
 } from './certificate-authority.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
+import { FinalError } from '../runtime/final-error.ts';
 
 /** The requested lifetime is not positive, or ends after the CA. No certificate was issued. */
-export class CertificateLifetimeError extends Error {
+export class CertificateLifetimeError extends FinalError {
   override readonly name = 'CertificateLifetimeError';
 }
 

@@ -21,6 +21,7 @@ import { cancellationSignal } from '../runtime/progress.ts';
 import { IdentityRefusedError, KubeconfigNotFoundError, NotRevocableError } from '../requests/request-errors.ts';
 import { revealSecret } from '../requests/reveal-secret.ts';
 import { withinTime } from '../runtime/within-time.ts';
+import { toReferredCluster, withRoutes } from '../runtime/placement.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 /** The user who sends a request, for example "anna@laptop", and the value of their --reason. */
@@ -58,7 +59,7 @@ export function createKubeconfigActivities(
 ) {
   const { credentials, kubeconfigs, now } = deps;
   const listValid = async (uid: string, id?: string) => (await kubeconfigs.list(uid, id)).filter(({ issued }) => issued.expiresAt > now());
-  return {
+  const activities = {
     /**
      * Signs a certificate and records it. It has Slipway's grant once `syncKubeconfig` has run.
      * @throws IdentityRefusedError if user, group or lifetime is not allowed. The CLI checks this too, but may be of
@@ -152,4 +153,5 @@ export function createKubeconfigActivities(
       }
     },
   };
+  return withRoutes(activities, { syncKubeconfig: toReferredCluster });
 }

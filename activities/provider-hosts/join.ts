@@ -8,6 +8,7 @@ import type { BackupDestination } from '../seams/backup-destination.ts';
 import type { Store } from '../seams/store.ts';
 import { encodeJson, parseJson } from '../store/store-json.ts';
 import type { RunOnHost } from '../temporal/run-on-host.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 export class ForeignHostError extends Error {
   override readonly name = 'ForeignHostError';
@@ -101,12 +102,12 @@ type ProbeAnswer = { readonly isFound: boolean; readonly location: string };
 
 /** Creates the activity that looks for a test object in the backup destination, to prove that two provider hosts share it. */
 export function createJoinActivities(destination: BackupDestination) {
-  return {
+  return onHostQueue({
     async findBackupProbe({ key }: { readonly key: string }): Promise<ProbeAnswer> {
       const found = await destination.readBeginning(key, 1, cancellationSignal()).catch((error: unknown) => {
         if (!(error instanceof BackupDestinationMissingError)) throw error;
       });
       return { isFound: found !== undefined, location: destination.location };
     },
-  };
+  });
 }

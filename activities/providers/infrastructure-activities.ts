@@ -7,6 +7,7 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { MachineReference } from '../seams/machines.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 export type MachineTask = ClusterScope & { readonly machine: Machine };
 type ProvisionedMachine = MachineTask & { readonly serviceSubnets: readonly string[] };
@@ -46,7 +47,7 @@ export function createInfrastructureActivities({ provider, secrets, waitForSsh }
     });
   };
 
-  return {
+  return onHostQueue({
     async claimPlaces(request: PlacesRequest): Promise<MachinePlaces> {
       return provider.addresses.claimPlaces(request);
     },
@@ -58,7 +59,7 @@ export function createInfrastructureActivities({ provider, secrets, waitForSsh }
       await untilReachable(task, 90_000);
     },
     waitForSsh: (task: MachineTask): Promise<void> => untilReachable(task, firstStartMs),
-  };
+  });
 }
 
 export function machineOf({ cluster, allocation, machine }: MachineTask): ClusterScope & MachineReference {

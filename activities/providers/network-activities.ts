@@ -10,6 +10,7 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Backend } from '../seams/endpoint.ts';
 import type { Services } from '../runtime/services.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type InfrastructureRequest = ClusterScope & {
   readonly apiServerPort: number;
@@ -22,7 +23,7 @@ type InfrastructureRequest = ClusterScope & {
 
 /** Sets up what a cluster's Machines share: network, load balancer and keys. Each activity is idempotent. */
 export function createNetworkActivities({ provider, secrets }: Services) {
-  return {
+  return onHostQueue({
     /**
      * Claims a new cluster's network, and an SSH port or a host for each Machine in `names`. Releases leftover claims of an earlier
      * attempt, except for the Machines in `others`.
@@ -56,5 +57,5 @@ export function createNetworkActivities({ provider, secrets }: Services) {
     async setBackends(request: ClusterScope & { backends: readonly Backend[] }): Promise<void> {
       await provider.endpoint.setBackends(request, request.backends, cancellationSignal());
     },
-  };
+  });
 }

@@ -5,7 +5,7 @@ import { type OrphanedClaim, findOrphaned } from '../../domain/data/orphaned-cla
 import type { DrainRule } from '../../api/drain-rule.ts';
 import { decideRelease } from '../../domain/drain/decide-release.ts';
 import { decideVolumeDetach } from '../../domain/drain/decide-volume-detach.ts';
-import { judgeNode, type NodeStanding } from '../../domain/drain/node-standing.ts';
+import { judgeNode, type NodeReachability } from '../../domain/drain/node-reachability.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { drain, type DrainResult } from '../kubernetes/drain.ts';
 import { machineOf, type MachineTask } from './infrastructure-activities.ts';
@@ -16,6 +16,7 @@ import { activityStartedAt, cancellationSignal, reportProgress } from '../runtim
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import type { HostFate } from '../../domain/steps/host-fate.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 const pollMs = 1000;
 
@@ -23,7 +24,7 @@ const pollMs = 1000;
 export function createRemovalActivities({ maintenance, workload, provider, bootstrapper, runner, now }: Services) {
   const readSharedData = shareReads(workload);
 
-  const lookAtNode = async (task: MachineTask, signal: AbortSignal): Promise<NodeStanding> => {
+  const lookAtNode = async (task: MachineTask, signal: AbortSignal): Promise<NodeReachability> => {
     const { name } = task.machine;
     const node = (await workload.listNodes(apiAccess(task), signal)).find((found) => found.name === name);
     // Only a Node whose kubelet has stopped reporting needs a check of whether its container or host still runs.
@@ -32,7 +33,7 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
     return judgeNode({ node, machine: machine?.state ?? 'absent', now: now() });
   };
 
-  return {
+  return onHostQueue({
     async cordonNode(task: MachineTask): Promise<{ readonly exists: boolean }> {
       return { exists: await maintenance.cordon(apiAccess(task), task.machine.name, cancellationSignal()) };
     },
@@ -70,7 +71,7 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
       const { name } = task.machine;
       const timeoutMs = task.volumeDetachTimeoutMs;
       for (;;) {
-        const [attached, pods, standing] = await Promise.all([
+        const [attached, pods, reachability] = await Promise.all([
           maintenance.listAttachedVolumes(access, name, signal),
           maintenance.listPods(access, name, signal),
           lookAtNode(task, signal),
@@ -78,12 +79,12 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
         const decision = decideVolumeDetach({
           attached,
           claimsOfLeftPods: pods.flatMap(({ claims = [] }) => claims),
-          reachable: standing === 'answers',
+          reachable: reachability === 'answers',
           elapsedMs: now() - activityStartedAt(),
           ...defined({ timeoutMs }),
         });
         if (decision.action === 'done') return { left: [] };
-        if (decision.action === 'giveUp') return { outcome: standing === 'answers' ? 'timeout' : 'unreachable', left: decision.left };
+        if (decision.action === 'giveUp') return { outcome: reachability === 'answers' ? 'timeout' : 'unreachable', left: decision.left };
         reportProgress({ phase: 'volumes detached', waitingFor: decision.waitingFor.slice(0, 3).join(', ') });
         await sleep(pollMs, undefined, { signal });
       }
@@ -191,5 +192,5 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
       runner.forget(request.cluster.uid);
       return provider.deleteCluster(request.cluster, cancellationSignal());
     },
-  };
+  });
 }

@@ -8,6 +8,7 @@ import { inBatches } from '../runtime/until-all-ended.ts';
 import { machineOf, machineReference, type MachineTask } from './infrastructure-activities.ts';
 import type { BootedImage } from '../../domain/hosts/system/ostree.ts';
 import type { ImageChange, Machines } from '../seams/machines.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type Dependencies = {
   readonly provider: {
@@ -18,7 +19,7 @@ type Dependencies = {
 
 /** Copies Kubernetes' programs and container images to Machines. Each activity is idempotent. */
 export function createSoftwareActivities({ provider }: Dependencies) {
-  return {
+  return onHostQueue({
     /** @returns warnings */
     async setUpNtp(task: MachineTask & Ntp): Promise<readonly string[]> {
       return (await provider.machines.setUpNtp?.({ ...machineOf(task), servers: task.servers }, cancellationSignal())) ?? [];
@@ -70,7 +71,7 @@ export function createSoftwareActivities({ provider }: Dependencies) {
       await inBatches(to, copiesAtOnce, carryTo);
       return { carried: [...carried] };
     },
-  };
+  });
 }
 
 /** Number of Machines that get images at once. Each needs an SSH session on the source, and sshd allows ten. */

@@ -1,19 +1,21 @@
+import { FinalError } from '../runtime/final-error.ts';
+
 /** A provisioner could not be run, failed, or gave no valid answer. The message contains no secrets. */
 export class ProvisionerError extends Error {
   override readonly name = 'ProvisionerError';
 }
 
 /** A provisioner is still creating hosts for the Machines. The cluster workflow waits and tries again. */
-export class HostsOrderedError extends Error {
+export class HostsOrderedError extends FinalError {
   override readonly name = 'HostsOrderedError';
 }
 
 /** The provisioner refuses or keeps failing. Slipway retries by itself, also while the operation is Blocked. */
-export class NotProvisionedError extends Error {
+export class NotProvisionedError extends FinalError {
   override readonly name = 'NotProvisionedError';
 }
 
-export class PoolInUseError extends Error {
+export class PoolInUseError extends FinalError {
   override readonly name = 'PoolInUseError';
 
   constructor(pool: string, clusters: readonly string[]) {

@@ -21,6 +21,7 @@ import { clearAbandonedSeeds, concludeSeed, type SeedDeps } from '../store/clear
 import { cancellationSignal, currentWorkflow, reportProgress } from '../runtime/progress.ts';
 import { RecordConflictError } from '../store/errors.ts';
 import type { CommandedSchedule, PatchSchedule } from '../../domain/state/schedules.ts';
+import { ignoreAway, withRoutes } from '../runtime/placement.ts';
 
 export type SourceRequest = Omit<BackupCheck, 'cluster' | 'uid'> & {
   /** Name of the new cluster. */
@@ -66,13 +67,13 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
     return uid === undefined ? undefined : `there is a cluster ${name} already (UID ${uid}): give another name, or delete that one first`;
   };
 
-  const standingOf = async ({ name, uid }: NewSeedRequest['of']): Promise<CheckedSource['source']['standing']> => {
+  const fateOf = async ({ name, uid }: NewSeedRequest['of']): Promise<CheckedSource['source']['standing']> => {
     const state = await clusters.find(name);
     if (state?.identity.uid !== uid) return 'unknown';
     return pendingRecovery(state) === undefined ? 'managed' : 'recovering';
   };
 
-  return {
+  const activities = {
     /**
      * Checks that a backup is intact and its images exist, and reports whether the new cluster's name is taken. Changes nothing.
      * @throws the errors of openBackup, BackupNotFoundError, VersionNotAvailableError
@@ -92,7 +93,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
           endpoint,
           hostAddress: describeAddress(apiAddress(allocation)),
           caCertificate: read.secrets.pki.ca.certificatePem,
-          standing: await standingOf(source),
+          standing: await fateOf(source),
           ...defined({ announced: findAnnounced({ desired, interned: read.secrets.interned }), poolWithEndpoint }),
         },
         host,
@@ -136,6 +137,14 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
       await concludeSeed(deps, seed);
     },
   };
+  return withRoutes(activities, {
+    // Only a worker on the provider host of the backed-up cluster can tell whether that cluster is still running.
+    async checkSource({ from, id = '' }, { hasOthers, hostOf, runOn, runOnEmptiest }) {
+      if (!(await hasOthers())) return runOn(undefined);
+      const host = await hostOf(from ?? (await deps.catalog.ownerOf(id, cancellationSignal())));
+      return (host === undefined ? undefined : await runOn(host).catch(ignoreAway)) ?? runOnEmptiest();
+    },
+  });
 }
 
 /** Checks what a new cluster on hosts needs of the inventory. A pool of the store wins over the backup's, as in `seedNewCluster`. */

@@ -19,6 +19,7 @@ import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { SshError } from '../ssh/errors.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 const stopAttempts = 3;
 
@@ -48,7 +49,7 @@ export function createRecoveryActivities(deps: {
   readonly workload: Pick<WorkloadCluster, 'listNodes' | 'readNodes' | 'listComponents' | 'moveEndpoint' | 'isServing'>;
 }) {
   const { catalog, keys, snapshots, bootstrapper, maintenance, workload } = deps;
-  return {
+  return onHostQueue({
     /**
      * Stops a Machine's control plane before etcd is restored. An unreachable Machine yields `stopped: false`; the load balancer no longer
      * sends it requests. If the Machine is reachable but the stop is not confirmed, tries three times before it gives up in the same way.
@@ -141,7 +142,7 @@ export function createRecoveryActivities(deps: {
       const servers = [endpoint, `https://${hostAddress}`];
       return workload.isServing({ uid: backup.cluster.uid, servers, caCertificate, infrastructure }, cancellationSignal());
     },
-  };
+  });
 }
 
 function tellNode(node: string): void {

@@ -6,10 +6,11 @@ import { type CommandTask, attemptGeneration, cancellationSignal, reportOutput }
 import type { Services } from '../runtime/services.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 /** Activities with which a recovery uses a Machine again. */
 export function createReuseActivities({ bootstrapper, maintenance }: Services) {
-  return {
+  return onHostQueue({
     async resetForReuse(task: MachineTask & CommandTask & Pick<Reuse, 'isNewNode'>): Promise<{ readonly hasSoftware: boolean }> {
       const { machine, generation: step, isNewNode } = task;
       const result = await bootstrapper.resetForReuse(
@@ -34,5 +35,5 @@ export function createReuseActivities({ bootstrapper, maintenance }: Services) {
       const result = await bootstrapper.removeFormerData(target, cancellationSignal());
       if (result.exitCode !== 0) throw new CommandFailedError({ target, what: "removing etcd's former data", result, next: '' });
     },
-  };
+  });
 }

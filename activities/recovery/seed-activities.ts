@@ -18,6 +18,7 @@ import type { ClusterRecord } from '../store/cluster-record.ts';
 import { ClusterDeletedError, RecordConflictError } from '../store/errors.ts';
 import { restoreHosts, setAsideChanged } from './restore-hosts.ts';
 import { findMachines } from './find-machines.ts';
+import { type Router, withRoutes } from '../runtime/placement.ts';
 
 /** Identifies the backup to restore from. `uid` is the cluster UID that was read from the backup when it was verified. */
 export type SeedRequest = { readonly name: string; readonly uid: string; readonly id: string };
@@ -96,7 +97,7 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
   const takeOver = async ({ identity }: LostCluster, signal: AbortSignal): Promise<readonly string[]> =>
     (await fence.takeOver(identity, signal)).map((place) => `${place} could not be marked against the old installation`);
 
-  return {
+  const activities = {
     /**
      * Prepares the store for the recovery of a lost cluster.
      * @throws the errors of openBackup, RecordConflictError, ClusterDeletedError, AllocationError, NotProvisionedError
@@ -136,6 +137,13 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
       return { ...lost, desired, machines, keptAside, changes, ...(hasMovedOn && { hasMovedOn }) };
     },
   };
+  const toBackupsHost = async <Result>(request: Parameters<typeof activities.seedCluster>[0], router: Router<Result>): Promise<Result> => {
+    if (!(await router.hasOthers())) return router.runOn(undefined);
+    const read = async () => readBackup(await deps.catalog.open(request, await deps.keys.list(), cancellationSignal()));
+    const host = (await router.hostOf(request.name)) ?? (await read()).manifest.allocation.host;
+    return router.runOn((await router.hosts()).includes(host) ? host : undefined);
+  };
+  return withRoutes(activities, { seedCluster: toBackupsHost, seedRunningCluster: toBackupsHost });
 }
 
 /** Builds a cluster's record from its backup. `host` is this worker's provider host; addresses and ports stay those of the backup. */

@@ -17,6 +17,7 @@ import { HostKeyChangedError, SshError } from '../ssh/errors.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { createObserver } from '../watch/observer.ts';
 import { countFreeHosts } from '../watch/plan-activities.ts';
+import { toCluster, withRoutes } from '../runtime/placement.ts';
 
 /** Timeout for the API's first answer. A cluster that needs a recovery often gives none. */
 const apiPatienceMs = 3000;
@@ -59,7 +60,7 @@ export function createSurveyActivities({ provider, bootstrapper, workload, now }
     return { kubelets, ...(data.known && { data: data.value }) };
   };
 
-  return {
+  const activities = {
     /** Finds what a recovery of the cluster would have to work with. Changes nothing. */
     async surveyCluster(request: SurveyRequest): Promise<RecoverySurvey> {
       const { cluster, desired, hosts, quorum = Infinity } = request;
@@ -86,4 +87,5 @@ export function createSurveyActivities({ provider, bootstrapper, workload, now }
       };
     },
   };
+  return withRoutes(activities, { surveyCluster: toCluster });
 }

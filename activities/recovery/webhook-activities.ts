@@ -7,6 +7,7 @@ import { list } from '../kubernetes/read-data.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type Reading = Parameters<typeof list>[0];
 type Named = { readonly namespace: string; readonly name: string };
@@ -16,7 +17,7 @@ const pollMs = 1000;
 /** Activities that set admission webhooks aside during a recovery, and put them back. */
 export function createWebhookActivities({ workload }: { readonly workload: WorkloadCluster }) {
   const readingOf = (scope: ClusterScope): Reading => ({ workload, access: apiAccess(scope), signal: cancellationSignal() });
-  return {
+  return onHostQueue({
     /** Extends the condition that the restore's script has written to the Pods of the network add-on and of the webhooks themselves. */
     async setWebhooksAside(scope: ClusterScope): Promise<{ readonly webhooksAside: boolean }> {
       const reading = readingOf(scope);
@@ -42,7 +43,7 @@ export function createWebhookActivities({ workload }: { readonly workload: Workl
       for (const webhook of await listAside()) await workload.setWebhookCondition(reading.access, webhook, undefined, reading.signal);
       return { unready };
     },
-  };
+  });
 }
 
 async function listWebhooks(reading: Reading) {

@@ -6,11 +6,12 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 const atOnce = 10;
 
 export function createDetectorActivities({ bootstrapper, workload }: Services) {
-  return {
+  return onHostQueue({
     /**
      * Runs node-problem-detector on each Machine, or stops it if `detector` is undefined. Skips Machines whose settings are unchanged,
      * because a restart makes the detector forget the problems it has seen.
@@ -36,5 +37,5 @@ export function createDetectorActivities({ bootstrapper, workload }: Services) {
       }
       return { left: left.toSorted() };
     },
-  };
+  });
 }

@@ -9,6 +9,7 @@ import { sendProbe } from '../probes/send-probe.ts';
 import { cancellationSignal, reportProgress, attemptGeneration, type CommandTask } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 const lookMs = 8_000;
 const longestLine = 300;
@@ -16,7 +17,7 @@ const probeAgainMs = 2_000;
 
 /** Remediations for an unhealthy Machine. These activities do not check whether the Machine recovers; later observations do. */
 export function createRemediationActivities({ provider, workload, bootstrapper, inventory, now }: Services & Pick<HostDeps, 'inventory'>) {
-  return {
+  return onHostQueue({
     /** Returns the state of the container or host on which the Machine runs. */
     async lookAtMachine({ cluster, machine }: MachineTask): Promise<{ readonly state: 'running' | 'stopped' | 'absent' }> {
       const signal = AbortSignal.any([cancellationSignal(), AbortSignal.timeout(lookMs)]);
@@ -93,5 +94,5 @@ export function createRemediationActivities({ provider, workload, bootstrapper, 
         await delay(probeAgainMs, undefined, { signal });
       }
     },
-  };
+  });
 }

@@ -19,6 +19,7 @@ import type { SshTarget } from '../seams/command-runner.ts';
 import type { Infrastructure } from '../seams/provider.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
+import { type Router, ignoreAway, isOverSsh, toReferredCluster, withRoutes } from '../runtime/placement.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 type MachineReference = SshReach & { readonly name: string; readonly uid: string };
@@ -57,7 +58,7 @@ export function createRequestActivities(
 ) {
   const { provider, records, secrets, runner, box } = deps;
 
-  return {
+  const activities = {
     ...createKubeconfigActivities(deps),
 
     /** Describes the installation and the provider host named by `host`. Without `host`, any provider host may answer. */
@@ -112,6 +113,12 @@ export function createRequestActivities(
       return { sealed: seal(request.recipient, scrub(result.stdout), 'logs') };
     },
   };
+  return withRoutes(activities, {
+    readMachineLogs: toReferredCluster,
+    admitCluster: toAdmittingHost,
+    describeInstallation: async (request, { hasOthers, runOn, countClusters }) =>
+      (await hasOthers()) ? { ...(await runOn(request?.host)), hosts: await countClusters() } : runOn(undefined),
+  });
 }
 
 /** Checks that the provider can create Machines of each version in the specification. @throws VersionNotAvailableError */
@@ -123,4 +130,32 @@ export async function checkImages(
   for (const { version, infrastructure } of [controlPlane, ...machineDeployments]) {
     await images.check({ version, infrastructure, needsDetector, needsNft: network.kubeProxyMode === 'nftables' });
   }
+}
+
+/** Also chooses the provider host of a new cluster. */
+async function toAdmittingHost(
+  { desired, host: wanted }: { readonly desired: DesiredCluster; readonly host?: string },
+  router: Router<Admitted>,
+): Promise<Admitted> {
+  const hosts = await router.hosts();
+  if (wanted !== undefined && !hosts.includes(wanted)) throw refusedPlace(`there is no provider host ${wanted}, only ${hosts.join(', ')}`);
+  if (isOverSsh(desired)) {
+    if (wanted !== undefined)
+      throw refusedPlace(`cluster ${desired.name} is reached over SSH, so it is not tied to one provider host; leave out --host`);
+    // Checks that the other provider hosts have the Kubernetes software too, because any of them may install it on Machines over SSH.
+    await Promise.all(
+      hosts.filter((host) => host !== router.own).map((host) => router.ask(host, 'previewManifest', { desired }).catch(ignoreAway)),
+    );
+    return router.runOn(undefined);
+  }
+  if (hosts.length === 1) return router.runOn(undefined);
+  const present = await router.hostOf(desired.name);
+  if (present === undefined) return { ...(await (wanted === undefined ? router.runOnEmptiest() : router.runOn(wanted))), isPlaced: true };
+  if (wanted !== undefined && wanted !== present)
+    throw refusedPlace(`cluster ${desired.name} is on provider host ${present}, and cannot move to ${wanted}`);
+  return router.runOn(present);
+}
+
+function refusedPlace(reason: string): AdmissionRefusedError {
+  return new AdmissionRefusedError(`${reason}. Nothing was changed.`);
 }

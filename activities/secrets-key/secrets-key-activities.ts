@@ -7,6 +7,7 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
+import { onHostQueue } from '../runtime/placement.ts';
 
 type KeyRequest = ClusterScope & {
   readonly machines: readonly Machine[];
@@ -23,7 +24,7 @@ type Deps = Pick<Services, 'bootstrapper'> & {
 
 /** Changes the key with which running API servers encrypt Secrets. */
 export function createSecretsKeyActivities({ bootstrapper, workload, secrets }: Deps) {
-  return {
+  return onHostQueue({
     /** Gives an encryption key for Secrets to the API servers of these Machines, and waits until all have loaded it. */
     async loadSecretsKey({ cluster, machines, apiServerPort, key, use }: KeyRequest): Promise<void> {
       const keys = await secrets.ensureSecretsKeys(cluster.uid, key);
@@ -45,5 +46,5 @@ export function createSecretsKeyActivities({ bootstrapper, workload, secrets }: 
     async rewriteSecrets(scope: ClusterScope): Promise<void> {
       await workload.rewriteSecrets(apiAccess(scope), cancellationSignal());
     },
-  };
+  });
 }

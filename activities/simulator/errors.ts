@@ -9,10 +9,12 @@ export class SimulatorUnreachableError extends Error {
  */
 export class SimulatedRefusalError extends Error {
   override readonly name: string;
+  readonly isFinal: boolean;
 
   constructor(refused: { readonly name: string; readonly message: string }) {
     super(refused.message);
     this.name = refused.name;
+    this.isFinal = ['OwnedByAnotherError', 'FencedAttemptError', 'ClusterDeletedError'].includes(refused.name);
   }
 }
 

@@ -66,7 +66,7 @@ export class FencedAttemptError extends SshError {
       what: `attempt ${generation} of the command ${operation} was refused, because the later attempt ${recorded} has taken over.`,
       outcome: 'unchanged',
       next: 'The earlier attempt stops.',
-      retryable: false,
+      isFinal: true,
     });
     this.generation = generation;
     this.recorded = recorded;

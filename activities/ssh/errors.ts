@@ -13,8 +13,8 @@ type SshFailure = {
   readonly what: string;
   readonly outcome: RemoteOutcome;
   readonly next: string;
-  /** False if a retry of the command would fail too. Defaults to true. */
-  readonly retryable?: boolean;
+  /** True if a retry of the command would fail too. */
+  readonly isFinal?: boolean;
   readonly cause?: unknown;
 };
 
@@ -33,15 +33,15 @@ export class SshError extends Error {
   /** Address of the Machine's sshd, "host:port". */
   readonly endpoint: string;
   readonly outcome: RemoteOutcome;
-  readonly retryable: boolean;
+  readonly isFinal: boolean;
 
-  constructor({ target, what, outcome, next, retryable = true, cause }: SshFailure) {
+  constructor({ target, what, outcome, next, isFinal = false, cause }: SshFailure) {
     const endpoint = `${target.host}:${target.port}`;
     super(scrub(`Machine ${target.machine} (SSH ${endpoint}): ${what} ${OUTCOME[outcome]} ${next}`), { cause });
     this.machine = target.machine;
     this.endpoint = endpoint;
     this.outcome = outcome;
-    this.retryable = retryable;
+    this.isFinal = isFinal;
   }
 }
 
@@ -102,7 +102,7 @@ export class HostKeyChangedError extends SshError {
       what: `presented another host key than the pinned one (expected ${expected}, got ${got}); the connection was refused.`,
       outcome: 'unchanged',
       next: 'Another machine may be impersonating it. If the Machine was rebuilt outside Slipway, replace it through Slipway.',
-      retryable: false,
+      isFinal: true,
     });
     this.expected = expected;
     this.got = got;
@@ -120,7 +120,7 @@ export class SshAuthenticationError extends SshError {
       what: `refused the SSH key for ${target.user} (${reason}).`,
       outcome: 'unchanged',
       next: `Check that ~${target.user}/.ssh/authorized_keys there holds its public key, and that sshd allows this user.`,
-      retryable: false,
+      isFinal: true,
     });
     this.reason = reason;
   }

@@ -52,7 +52,7 @@ export async function waitForSsh({ runner, target, signal, timeoutMs, onProgress
       }
       report(missing);
     } catch (error) {
-      if (!(error instanceof SshError) || !error.retryable) {
+      if (!(error instanceof SshError) || error.isFinal) {
         throw error;
       }
       lastError = error;

@@ -1,5 +1,7 @@
+import { FinalError } from '../runtime/final-error.ts';
+
 /** A store key is invalid: it is not a slash-separated path of [a-z0-9.-], or it names a folder of other keys. Nothing was changed. */
-export class StoreKeyError extends Error {
+export class StoreKeyError extends FinalError {
   override readonly name = 'StoreKeyError';
 }
 
@@ -9,7 +11,7 @@ export class StoreUnavailableError extends Error {
 }
 
 /** A value in the store is unreadable, because a newer Slipway version or another program wrote it. Nothing was changed. */
-export class StoreVersionError extends Error {
+export class StoreVersionError extends FinalError {
   override readonly name = 'StoreVersionError';
 }
 
@@ -27,17 +29,17 @@ export class StoreCopyError extends Error {
  * An encrypted value cannot be decrypted: it needs another key, was copied from another store key, or was altered. The
  * message contains no secret.
  */
-export class SecretBoxError extends Error {
+export class SecretBoxError extends FinalError {
   override readonly name = 'SecretBoxError';
 }
 
 /** The store has no secret for this reference. */
-export class SecretNotFoundError extends Error {
+export class SecretNotFoundError extends FinalError {
   override readonly name = 'SecretNotFoundError';
 }
 
 /** The cluster with this UID has been deleted, so nothing may be created for it. */
-export class ClusterDeletedError extends Error {
+export class ClusterDeletedError extends FinalError {
   override readonly name = 'ClusterDeletedError';
 }
 
@@ -47,12 +49,12 @@ export class ClusterNotDeletedError extends Error {
 }
 
 /** The store has conflicting data, such as the same record version with other content, or two live clusters of one name. */
-export class RecordConflictError extends Error {
+export class RecordConflictError extends FinalError {
   override readonly name = 'RecordConflictError';
 }
 
 /** A record was not stored because it contains a secret where only a reference is allowed. */
-export class PlainSecretError extends Error {
+export class PlainSecretError extends FinalError {
   override readonly name = 'PlainSecretError';
 }
 

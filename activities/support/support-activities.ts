@@ -16,6 +16,7 @@ import { collectHistories } from './collect-histories.ts';
 import { collectMachine } from './collect-machine.ts';
 import { createFindings, type Findings } from './findings.ts';
 import type { WorkflowHistories } from '../temporal/workflow-histories.ts';
+import { toNamedCluster, withRoutes } from '../runtime/placement.ts';
 
 /**
  * Activities that each collect one part of a support bundle, and list what they cannot collect instead of failing. Results are encrypted
@@ -52,7 +53,7 @@ export function createSupportActivities(deps: {
     }
   };
 
-  return {
+  const activities = {
     async collectSupport(request: { name: string; part: SupportPart; recipient: string }): Promise<{ sealed: string }> {
       const { name, part, recipient } = request;
       const newest = (await records.listByName(name))[0];
@@ -74,4 +75,8 @@ export function createSupportActivities(deps: {
       return { sealed: seal(recipient, gzipSync(JSON.stringify(answer)), 'support') };
     },
   };
+  return withRoutes(activities, {
+    collectSupport: (request, router) =>
+      ['kubernetes', 'etcd', 'machine'].includes(request.part.kind) ? toNamedCluster(request, router) : router.runOn(undefined),
+  });
 }

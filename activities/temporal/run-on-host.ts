@@ -2,9 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { WorkflowFailedError, type Client } from '@temporalio/client';
 import { ActivityFailure, ApplicationFailure, TimeoutFailure, TimeoutType, type SearchAttributePair } from '@temporalio/common';
 import { hasPolledLately } from '../../domain/state/serving-host.ts';
+import { FinalError } from '../runtime/final-error.ts';
 
 /** No Temporal worker on the provider host started the activity in time. */
-export class HostAwayError extends Error {
+export class HostAwayError extends FinalError {
   override readonly name = 'HostAwayError';
 
   constructor(host: string) {
@@ -66,10 +67,13 @@ export function createRunOnHost(
   };
 }
 
-/** Keeps the name of the activity's error, because retries and exit codes depend on it. */
+/** Keeps the name and finality of the activity's error, because retries and exit codes depend on them. */
 function translate(host: string, failure: Error | undefined): Error {
   const cause = failure instanceof ActivityFailure ? failure.cause : failure;
   if (cause instanceof TimeoutFailure && cause.timeoutType === TimeoutType.SCHEDULE_TO_START) return new HostAwayError(host);
   const name = cause instanceof ApplicationFailure ? (cause.type ?? 'Error') : 'Error';
-  return Object.assign(new Error(`on provider host ${host}: ${cause?.message}`), { name });
+  return Object.assign(new Error(`on provider host ${host}: ${cause?.message}`), {
+    name,
+    isFinal: cause instanceof ApplicationFailure && cause.nonRetryable === true,
+  });
 }

@@ -14,6 +14,7 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { BackendState, Endpoint } from '../seams/endpoint.ts';
 import type { Machines } from '../seams/machines.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
+import { toReferredCluster, withRoutes } from '../runtime/placement.ts';
 
 const patienceMs = 5000;
 
@@ -48,7 +49,7 @@ export function createObserveActivities(deps: {
       .map(({ machine, healthy }) => ({ name: machine, state: healthy ? 'up' : 'down' }));
   };
 
-  return {
+  const activities = {
     async observeCluster(request: {
       cluster: { identity: ClusterIdentity; allocation: ClusterAllocation };
       data?: boolean;
@@ -84,4 +85,5 @@ export function createObserveActivities(deps: {
       return { apiServer, nodes, machines, backends, ...defined({ data, addons }) };
     },
   };
+  return withRoutes(activities, { observeCluster: toReferredCluster });
 }

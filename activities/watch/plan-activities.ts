@@ -25,20 +25,24 @@ import type { Services } from '../runtime/services.ts';
 import { createObserver } from './observer.ts';
 import { AdmissionRefusedError } from '../requests/request-errors.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
+import { isOverSsh, toCluster, withRoutes } from '../runtime/placement.ts';
 
 /** Timeout in milliseconds for each read of a cluster's state. After it the result counts as unknown, and the planner waits. */
 const patienceMs = 8000;
 /** Timeout for reading etcd's members, which takes up to three etcdctl commands in a row. Each takes seconds on a busy Machine. */
 const etcdPatienceMs = 15_000;
 
-/** Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing. */
-export function createPlanActivities(services: Services) {
+/**
+ * Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing.
+ * @param compare compares a cluster that did not answer at the worker's start with the store, before the planner acts on its first answer
+ */
+export function createPlanActivities(services: Services, compare?: (uid: string) => Promise<void>) {
   const { clusters, provider, workload, members, bootstrapper, secrets, box, now } = services;
   const observe = createObserver({ now, patienceMs });
   const observeEtcd = createObserver({ now, patienceMs: etcdPatienceMs });
   const observeAll = createObserver({ now, patienceMs: dataPatienceMs });
 
-  return {
+  const activities = {
     async lookUpCluster(request: { readonly name: string }): Promise<{ readonly state?: ClusterState }> {
       return defined({ state: await clusters.find(request.name) });
     },
@@ -63,6 +67,7 @@ export function createPlanActivities(services: Services) {
         request.data === true ? observeAll((signal) => readData(workload, access, signal)) : undefined,
         request.checks &&
           Promise.all(request.checks.map((check) => runCheck({ workload, access, check, patienceMs, signal: cancellationSignal() }))),
+        compare?.(cluster.uid),
       ]);
       return { nodes, infrastructure, etcd, components, ...defined({ freeHosts, data, checks }) };
     },
@@ -105,6 +110,16 @@ export function createPlanActivities(services: Services) {
       });
     },
   };
+  return withRoutes(activities, {
+    observePlanFacts: toCluster,
+    findNodeDrift: toCluster,
+    checkEncryptionChange: toCluster,
+    async previewManifest({ desired }, { hasOthers, hostOf, runOn, runOnEmptiest }) {
+      if (isOverSsh(desired) || !(await hasOthers())) return runOn(undefined);
+      const present = await hostOf(desired.name);
+      return present === undefined ? runOnEmptiest() : runOn(present);
+    },
+  });
 }
 
 export async function countFreeHosts(

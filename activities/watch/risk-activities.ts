@@ -14,6 +14,7 @@ import { warnOfNoRehearsal } from '../../domain/rollout/rehearsal.ts';
 import { webhookKinds } from '../../domain/recovery/webhooks/condition.ts';
 import { type AdmissionWebhook, refusedWithoutPod, warnOfRemovedApis, warnOfWebhook } from '../../domain/plan/risks.ts';
 import { type MarkedNode, findMarksByHand, warnOfMarks } from '../../domain/node/marks-by-hand.ts';
+import { toCluster, withRoutes } from '../runtime/placement.ts';
 
 type Reading = Parameters<typeof list>[0];
 
@@ -30,7 +31,7 @@ export function createRiskActivities(
 ) {
   const { workload, maintenance, bootstrapper } = deps;
   const observe = createObserver({ now: deps.now, patienceMs: 8000 });
-  return {
+  const activities = {
     /** Returns warnings of what could hold up or break a plan's steps. Leaves out those for which the cluster does not answer. */
     async findRisks({ drains, replaced, upgrade, ...scope }: RiskRequest): Promise<readonly string[]> {
       const ask = async (find: (reading: Reading) => Promise<readonly string[]>): Promise<readonly string[]> => {
@@ -57,6 +58,7 @@ export function createRiskActivities(
       return [...new Set(warnings.flat()), ...(obstacle === undefined ? [] : [warnOfNoRehearsal(obstacle)])];
     },
   };
+  return withRoutes(activities, { findRisks: toCluster });
 }
 
 async function findWebhooks(reading: Reading, drained: readonly string[]): Promise<readonly string[]> {

@@ -1,6 +1,7 @@
 import { readFirst } from '../../api/read/read-up-to.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { readToken } from '../runtime/read-token.ts';
+import { FinalError } from '../runtime/final-error.ts';
 
 /** The webhook did not accept the notice. A retry may succeed. */
 class WebhookFailedError extends Error {
@@ -8,7 +9,7 @@ class WebhookFailedError extends Error {
 }
 
 /** The webhook rejected the notice for good, because of a wrong address or token. */
-class WebhookRefusedError extends Error {
+class WebhookRefusedError extends FinalError {
   override readonly name = 'WebhookRefusedError';
 }
 

@@ -13,7 +13,7 @@ import { shownSteps } from './shown-steps.ts';
  * describes only the current state. `brief` leaves out the starts of steps and phases.
  */
 export function describeChanges(before: Progress | undefined, after: Progress, { brief = false } = {}): readonly string[] {
-  if (before === undefined) return [...describeStanding(after), ...describeOperationChange(before, after)];
+  if (before === undefined) return [...describeFirstLook(after), ...describeOperationChange(before, after)];
   const earlier = new Map(before.state.steps.map((step) => [`${step.id}#${step.generation}`, step]));
   const lines = after.state.steps.flatMap((step) => {
     const was = earlier.get(`${step.id}#${step.generation}`);
@@ -23,7 +23,7 @@ export function describeChanges(before: Progress | undefined, after: Progress, {
   return [...lines, ...describeOperationChange(before, after)];
 }
 
-function describeStanding({ state, steps, operation: id }: Progress): readonly string[] {
+function describeFirstLook({ state, steps, operation: id }: Progress): readonly string[] {
   const operation = currentOperation(state, id);
   if (operation === undefined || !isOpen(operation)) return [];
   return shownSteps(state, operation).map(

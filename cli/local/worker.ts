@@ -1,6 +1,5 @@
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import { readVariable, variables } from '../../api/environment.mjs';
 import { ConflictError, SetupError } from '../../client/errors.ts';
 import { shownStore, type LocalHome } from '../../client/local/home.ts';
@@ -18,8 +17,6 @@ import { workflowGeneration } from '../../workflows/contracts/contracts.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { hasCodeChangedSince } from './changed-code.ts';
 import { stopRecorded, WORKER_GRACE_MS } from './stop-process.ts';
-
-export const withoutCallStacks = ['--import', pathToFileURL(join(productRoot, 'workers', 'no-call-stacks.mjs')).href];
 
 /**
  * Environment variables that make glibc return the worker's freed memory to the system. By default, each of the worker's twenty threads
@@ -96,7 +93,7 @@ async function startWorker(home: LocalHome, session: TemporalSession): Promise<R
   const log = join(home.logs, 'worker.log');
   const started = await startProcess({
     command: process.execPath,
-    args: [...(readVariable('SLIPWAY_CALL_STACKS') === '1' ? [] : withoutCallStacks), workerProgram()],
+    args: [workerProgram()],
     env: {
       ...allocatorSettings,
       ...exemptServer(process.env, address),

@@ -3,7 +3,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
-import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
+import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { ClusterUnreadableError, NotFoundError, onlyFor, NoWorkerError, CliError, WorkerTooSlowError } from '../errors.ts';
 import { explainFailedQuery, noSingleCluster } from './cluster-failures.ts';

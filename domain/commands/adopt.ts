@@ -14,7 +14,7 @@ export function adopt(
   if (state.movedOn === undefined) return refuse('Conflict', `Slipway already manages cluster ${name}; nothing was changed`);
   const counted = {
     ...running,
-    version: Math.max(running.version, state.version + 1),
+    version: Math.max(running.version, state.version),
     revision: Math.max(running.revision, state.revision),
   };
   const adopted = stateOfRunningCluster(counted, { actor, now, ...defined({ reason }) });

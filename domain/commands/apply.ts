@@ -16,7 +16,6 @@ import { type AgreedPlan, type OnFailure, type Operation, type PlanOrder, isStop
 import { unfinishedOperations } from '../state/operations-of.ts';
 import type { Scope } from '../state/scope.ts';
 import { scopeOfChanges, changeDesired, mayChange, currentChange, hasRolloutLeft } from './change-cluster.ts';
-import { bump } from '../state/update-state.ts';
 import { checkCoreDns } from '../version/check-coredns.ts';
 import { decideClusterVersions } from '../version/decide-cluster-versions.ts';
 import { checkGrowth } from './check-growth.ts';
@@ -166,7 +165,7 @@ function takeOverFields(state: ClusterState, { desired: manifest, askedAt }: App
   const { overrides } = state;
   if (overrides === undefined) return state;
   const merged = mergeApply({ current: state.desired, overrides, manifest });
-  return merged.overrides.length === overrides.length ? state : bump({ ...withOverrides(state, merged), appliedAt: askedAt ?? now });
+  return merged.overrides.length === overrides.length ? state : { ...withOverrides(state, merged), appliedAt: askedAt ?? now };
 }
 
 /**

@@ -3,7 +3,6 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { hasRank } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
 import { ownerOf } from '../state/owner.ts';
-import { bump } from '../state/update-state.ts';
 import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 
 /**
@@ -40,7 +39,7 @@ export function breakfix(state: ClusterState, request: BreakfixRequest, now: num
       : { ...rest, phase: 'Deleting' as const, drained: true as const, deletion: { actor, at: now, reason: why } };
   const left = tickets.filter((ticket) => ticket.machine !== machine);
   const known = {
-    ...bump(others),
+    ...others,
     machines: [...state.machines, { ...back, phaseSince: now }],
     ...(left.length === 0 ? {} : { breakfix: left }),
   };

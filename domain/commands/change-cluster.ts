@@ -12,7 +12,6 @@ import { unfinishedOperations, cancelOf, ownerOfStep } from '../state/operations
 import { ownerOfControlPlane, findDesired, type Owner, kindOf, describeOwner, findOwner } from '../state/owner.ts';
 import { pendingRecovery } from '../state/recovery.ts';
 import { includesScope, touchesOwner, type Scope, includesOwner } from '../state/scope.ts';
-import { bump } from '../state/update-state.ts';
 import { refuse, type Refusal } from './command.ts';
 import { findHandOvers } from '../plan/hand-over.ts';
 import { rememberParts } from '../rollout/template-parts.ts';
@@ -133,16 +132,16 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
   // change and would not re-encrypt the Secrets.
   const isOtherKey = (desired.controlPlane.secretsKey ?? 0) !== (state.desired.controlPlane.secretsKey ?? 0);
   const published = { ...before, ...(isOtherKey && { secretsKey: 'changing' }) };
-  const words = wordsThatCount({ ...withHandOvers(state, desired), desired });
+  const control = rolloutControlFor({ ...withHandOvers(state, desired), desired });
   const { skipped = [], ...rest } = state;
   const leaving = new Set(state.machines.filter((machine) => machine.phase === 'Deleting').map(({ name }) => name));
   const stillSkipped = skipped.filter(({ step }) =>
     state.steps.some(({ id, kind, machine = '' }) => id === step && kind === 'RemoveMachine' && leaving.has(machine)),
   );
-  return bump({
+  return {
     ...rest,
     ...(stillSkipped.length === 0 ? {} : { skipped: stillSkipped }),
-    ...words,
+    ...control,
     ...beginMove(state, desired),
     ...(hasNoCluster(state)
       ? withNewSettings(state, desired)
@@ -151,7 +150,7 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
     addonsReady: state.addonsReady && addonsHash(desired) === addonsHash(state.desired),
     revision: state.revision + 1,
     ...wholeBefore(state),
-  });
+  };
 }
 
 /** True if no `kubeadm init` has succeeded or runs, so that there is no cluster whose settings could differ from the manifest. */
@@ -186,7 +185,7 @@ function withHandOvers(state: ClusterState, desired: DesiredCluster): ClusterSta
 }
 
 /** Drops the rollout pauses of deleted MachineDeployments, and the approvals and in-place upgrade choices of earlier rollouts. */
-function wordsThatCount({ rollouts, desired }: Pick<ClusterState, 'rollouts' | 'desired'>): Pick<ClusterState, 'rollouts'> {
+function rolloutControlFor({ rollouts, desired }: Pick<ClusterState, 'rollouts' | 'desired'>): Pick<ClusterState, 'rollouts'> {
   if (rollouts === undefined) return {};
   const { paused = [], approvals = [], ways, ...others } = rollouts;
   return {

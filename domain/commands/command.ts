@@ -2,7 +2,6 @@ import { defined } from '../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { type Owner, describeOwner, ownersIn } from '../state/owner.ts';
 import type { RolloutControl, RolloutRequest } from '../state/rollout-control.ts';
-import { bump } from '../state/update-state.ts';
 
 /** Fields of every command: who sends it, why, and which revision of the cluster the user saw. */
 export type Caller = {
@@ -139,5 +138,5 @@ export function recordRolloutControl(
   const operation = currentOperation(state)?.id ?? '';
   const count = said.count + 1;
   const saying: RolloutRequest = { ...word.saying, operation, id: `${operation}/word-${count}` };
-  return bump({ ...state, rollouts: { ...state.rollouts, ...word.change, said: { count, unsaved: [...said.unsaved, saying] } } });
+  return { ...state, rollouts: { ...state.rollouts, ...word.change, said: { count, unsaved: [...said.unsaved, saying] } } };
 }

@@ -3,7 +3,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { operationKind } from '../state/operation-kinds.ts';
 import type { Operation, OperationDecision } from '../state/operation.ts';
 import type { SkippedPhase } from '../state/step.ts';
-import { bump, withOperation } from '../state/update-state.ts';
+import { withOperation } from '../state/update-state.ts';
 
 /** Resumes an operation without giving it a new ID. Phases that the user skipped earlier stay skipped. */
 export function continueOperation(
@@ -18,7 +18,7 @@ export function continueOperation(
   // If a failed create was being rolled back, the rollback resumes, because the store has already marked the cluster as deleted.
   const phase = operationKind(operation).waysOut.undo && state.phase === 'Deleting' ? 'Undoing' : 'Running';
   const resumed = withOperation(state, { ...withDecision(rest, decision), ...agreed, phase });
-  return skipped.length === 0 ? resumed : bump({ ...resumed, skipped: [...(state.skipped ?? []), ...skipped] });
+  return skipped.length === 0 ? resumed : { ...resumed, skipped: [...(state.skipped ?? []), ...skipped] };
 }
 
 /** Adds a user's retry, skip or abort to the operation's history. */

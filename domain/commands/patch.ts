@@ -5,7 +5,6 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying } from '../state/machine.ts';
 import { automatic } from '../state/operation.ts';
 import { openPatch } from '../state/patch.ts';
-import { bump } from '../state/update-state.ts';
 import { stepId } from '../steps/step-kinds.ts';
 import { mayRoll } from './check-rollout.ts';
 import { accept, operationFor, refuse, type Caller, type Decision, type Refusal } from './command.ts';
@@ -69,7 +68,7 @@ export function schedulePatches(state: ClusterState, { schedule, actor }: PatchS
   const message = `cluster ${state.identity.name} ${when}`;
   if (hasSameTimes(before, schedule)) return accept(state, 'unchanged', { message });
   const next = schedule === undefined ? rest : { ...rest, patchSchedule: { ...schedule, actor } };
-  return accept(bump(next), 'changed', { message });
+  return accept(next, 'changed', { message });
 }
 
 /** One run of the Temporal schedule for patches. `at`: the time for which it was scheduled (epoch milliseconds). */

@@ -3,7 +3,6 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { findDifferences } from '../../api/compare/find-differences.ts';
 import type { ScheduleRequest } from '../backup/backup-view.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { bump } from '../state/update-state.ts';
 import { accept, refuse, type Caller, type Decision } from './command.ts';
 
 /**
@@ -24,7 +23,7 @@ export function schedule(state: ClusterState, request: Caller & { readonly chang
   const about = { message: describeWanted(identity.name, change, wanted) };
   if (findDifferences(kept?.schedule, wanted).length === 0) return accept(state, 'unchanged', about);
   const { backupSchedule: _before, ...rest } = state;
-  const changed = bump(wanted === undefined ? rest : { ...rest, backupSchedule: { schedule: wanted, actor, at: now } });
+  const changed = wanted === undefined ? rest : { ...rest, backupSchedule: { schedule: wanted, actor, at: now } };
   return accept(changed, 'changed', about);
 }
 

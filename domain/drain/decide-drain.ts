@@ -1,7 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { DrainPod, EvictionAnswer } from './drain-pod.ts';
 import { findTreatment, type DrainPolicy, type Treatment } from './drain-rules.ts';
-import type { NodeStanding } from './node-standing.ts';
+import type { NodeReachability } from './node-reachability.ts';
 
 /**
  * What a drain does with a Pod:
@@ -24,7 +24,7 @@ export function drainsForUpgrade({ controlPlane, machineDeployments }: DesiredCl
 }
 
 /** Decides what one round of a drain does with each Pod of a Node. Only the remaining Pods of the lowest order are evicted. */
-export function decidePods(pods: readonly DrainPod[], node: NodeStanding, policy: DrainPolicy): readonly PodDecision[] {
+export function decidePods(pods: readonly DrainPod[], node: NodeReachability, policy: DrainPolicy): readonly PodDecision[] {
   const ordered = pods.map((pod) => {
     const treatment = findTreatment(pod, policy);
     return { decision: decidePod(pod, node, treatment), order: treatment.order ?? 0 };
@@ -41,7 +41,7 @@ export function decidePods(pods: readonly DrainPod[], node: NodeStanding, policy
  * Decides what a drain does with a Pod. A DaemonSet would create its Pod again at once, even on a cordoned Node
  * (Cluster API drain filters). Finished Pods do not hold up a drain. No label or rule overrides either.
  */
-export function decidePod(pod: DrainPod, node: NodeStanding, { behavior, source }: Treatment = { behavior: 'Drain' }): PodDecision {
+export function decidePod(pod: DrainPod, node: NodeReachability, { behavior, source }: Treatment = { behavior: 'Drain' }): PodDecision {
   if (pod.mirror) return { pod, action: 'leave', reasons: ['it is a static Pod'] };
   if (pod.controller?.kind === 'DaemonSet') {
     return { pod, action: 'leave', reasons: [`DaemonSet ${pod.controller.name} would make it again`] };

@@ -50,7 +50,7 @@ export function chooseLinks(
 }
 
 /** Whether the load balancer works on one of its hosts. */
-export type Standing = {
+export type BalancerState = {
   readonly host: string;
   /** Whether HAProxy and keepalived run. */
   readonly running: boolean;
@@ -61,29 +61,29 @@ export type Standing = {
 };
 
 /** Parses the output of balancerStatusScript and tryAddressScript. */
-export function parseStanding(host: string, stdout: string): Standing {
+export function parseBalancerState(host: string, stdout: string): BalancerState {
   const said = stdout.split('\n');
   return { host, running: said.includes('running'), holds: said.includes('holds'), reaches: said.includes('reaches') };
 }
 
 /** Returns a sentence if the virtual address is on no host or on several; undefined if exactly one host has it. */
-export function explainHolders(standings: readonly Pick<Standing, 'host' | 'holds'>[], virtualAddress: string): string | undefined {
-  const holders = standings.filter(({ holds }) => holds).map(({ host }) => host);
+export function explainHolders(balancers: readonly Pick<BalancerState, 'host' | 'holds'>[], virtualAddress: string): string | undefined {
+  const holders = balancers.filter(({ holds }) => holds).map(({ host }) => host);
   if (holders.length === 1) return undefined;
   if (holders.length === 0) {
-    return `the address ${virtualAddress} is on none of ${standings.map(({ host }) => host).join(', ')}. See why: journalctl --unit slipway-keepalived --unit slipway-address`;
+    return `the address ${virtualAddress} is on none of ${balancers.map(({ host }) => host).join(', ')}. See why: journalctl --unit slipway-keepalived --unit slipway-address`;
   }
   return `${holders.join(' and ')} have the address ${virtualAddress} at the same time, because they do not receive each other's packets. Allow VRRP (IP protocol 112) between them, in both directions`;
 }
 
 /** Returns why the load balancer does not work yet; undefined if it does. */
 export function explainBalancerStatus(
-  standings: readonly Standing[],
+  balancers: readonly BalancerState[],
   { address, port }: { readonly address: string; readonly port: number },
 ): string | undefined {
-  const cutOff = standings.filter(({ reaches }) => !reaches).map(({ host }) => host);
+  const cutOff = balancers.filter(({ reaches }) => !reaches).map(({ host }) => host);
   return (
-    explainHolders(standings, address) ??
+    explainHolders(balancers, address) ??
     (cutOff.length === 0 ? undefined : `${cutOff.join(' and ')} cannot connect to ${address}:${port}. Open TCP port ${port} there`)
   );
 }

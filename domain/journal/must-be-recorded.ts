@@ -14,13 +14,13 @@ export function mustBeRecorded(state: ClusterState, recorded: ClusterState | und
   const known = new Set(runningSteps(recorded).map(({ id, generation }) => `${id} ${generation}`));
   // A new step forces a save only if it runs as a child workflow, because only such steps send an attempt number to a Machine.
   const hasBegun = running.some(({ id, generation, runsIn }) => runsIn === undefined && !known.has(`${id} ${generation}`));
-  return hasBegun || !hasSameMachines(state, recorded) || saidOf(state) !== saidOf(recorded);
+  return hasBegun || !hasSameMachines(state, recorded) || lastingPartsOf(state) !== lastingPartsOf(recorded);
 }
 
 function hasSameMachines({ machines }: ClusterState, recorded: ClusterState): boolean {
   return machines.length === recorded.machines.length && machines.every(({ name }, index) => name === recorded.machines[index]?.name);
 }
 
-function saidOf(state: ClusterState): string {
+function lastingPartsOf(state: ClusterState): string {
   return JSON.stringify([state.revision, state.allocation, standingOf(state)]);
 }

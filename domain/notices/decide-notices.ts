@@ -9,7 +9,6 @@ import { openMaintenance } from '../state/maintenance.ts';
 import type { DeliveryReport, Notice, NoticeKind, ToldNotice } from '../state/notice.ts';
 import type { MaintenanceVerb } from '../state/operation-kinds.ts';
 import { runningSteps } from '../state/plan-parts.ts';
-import { bump } from '../state/update-state.ts';
 import { causeOf } from '../state/wait.ts';
 import { explainWait, type ExplainedWait, patienceMs } from '../holds/explained-wait.ts';
 import { findWaits } from '../status/waits.ts';
@@ -148,13 +147,13 @@ function staleNotices({ identity, backupStale }: ClusterState): readonly Notice[
 export function recordBackupStale(state: ClusterState, stale: ClusterState['backupStale']): ClusterState {
   const { backupStale: before, ...rest } = state;
   if ((before === undefined) === (stale === undefined)) return state;
-  return bump(stale === undefined ? rest : { ...rest, backupStale: stale });
+  return stale === undefined ? rest : { ...rest, backupStale: stale };
 }
 
 export function recordNotices(state: ClusterState, notices: readonly ToldNotice[]): ClusterState {
   const { notices: before = [], ...rest } = state;
   if (before.length === notices.length && notices.every((notice) => before.includes(notice))) return state;
-  return bump(notices.length === 0 ? rest : { ...rest, notices });
+  return notices.length === 0 ? rest : { ...rest, notices };
 }
 
 /** Records whether a notice was delivered. Does nothing if the notice's cause has ended meanwhile. */

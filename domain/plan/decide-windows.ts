@@ -13,7 +13,7 @@ import { type PlannedStep, isSameWork } from '../state/plan-parts.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { touchesOwner } from '../state/scope.ts';
 import type { StepKind } from '../state/step.ts';
-import { bump, withOperation } from '../state/update-state.ts';
+import { withOperation } from '../state/update-state.ts';
 import type { Wait, WindowWait } from '../state/wait.ts';
 import { closedWindow, isOutsideWindow, isWaitingForWindow, windowWaitOf, clusterStepsWait, rolloutOperation } from '../state/windows.ts';
 import { pauseOf } from '../state/pause-cluster.ts';
@@ -138,7 +138,7 @@ function withWaits(state: ClusterState, waits: readonly WindowWait[], now: numbe
   const { waits: before = [] } = state.windows ?? {};
   if (JSON.stringify(before) === JSON.stringify(waits)) return state;
   const hasEnded = ({ subject, role }: Wait): boolean => !waits.some((wait) => wait.subject === subject && wait.role === role);
-  return bump({ ...state, windows: { ...state.windows, waits, ...(before.some(hasEnded) && { waitEndedAt: now }) } });
+  return { ...state, windows: { ...state.windows, waits, ...(before.some(hasEnded) && { waitEndedAt: now }) } };
 }
 
 /** Overrides the windows for a renewal whose window opens too close to the expiry of a certificate. Undefined: there is no such renewal. */

@@ -1,5 +1,4 @@
 import { defined } from '../../api/defined.ts';
-import { bump } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isOpen } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
@@ -26,7 +25,7 @@ export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number):
     ...held.map((wait) => before.find((known) => isSame(known, wait)) ?? newHoldUp(wait, before, now)),
   ];
   if (holdUps.length === before.length && holdUps.every((holdUp) => before.includes(holdUp))) return state;
-  return bump(holdUps.length === 0 ? rest : { ...rest, holdUps });
+  return holdUps.length === 0 ? rest : { ...rest, holdUps };
 }
 
 /** Adds the Machines that wait for an ordered host to the plan, so that the cluster workflow reports them and polls for the hosts. */

@@ -1,8 +1,12 @@
-import { noDetector, noEgress, publishedBefore, wantedPublished } from '../rollout/published.ts';
+import { noDetector, noEgress, publishedBefore, wantedPublished, isLoginOutdated, loginHash } from '../rollout/published.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Operation } from '../state/operation.ts';
-import { type LanePlan, runningSteps, type WantedStep } from '../state/plan-parts.ts';
+import { type LanePlan, runningSteps, type WantedStep, controlPlaneWait } from '../state/plan-parts.ts';
 import { bootstraps } from '../steps/step-kinds.ts';
+import { controlPlaneRollout, planUploadConfig } from './control-plane-rollout.ts';
+import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
+import { controlPlanesOf, isStaying } from '../state/machine.ts';
+import { mustLookFirst } from './plan-facts.ts';
 
 /**
  * Plans changes that need no new Machines: labels and taints of Nodes, node-problem-detector, and the ClusterEgress.
@@ -28,4 +32,25 @@ export function planInPlace(state: ClusterState, operation: Operation | undefine
   const machines = joining.map(({ machine }) => machine).join(', ');
   const reasons = [`Nodes get the new settings once ${machines} ${joining.length === 1 ? 'has' : 'have'} joined`];
   return { start: [], waiting: [{ subject: state.desired.controlPlane.name, role: 'control-plane', reasons }] };
+}
+
+/**
+ * Plans a change of the ClusterLogin. It waits until the control plane is complete and nothing else changes it, because a Machine that has
+ * yet to join may have the old settings, and API servers may restart.
+ */
+export function planLogin(state: ClusterState, operation: Operation): LanePlan {
+  if (!isLoginOutdated(state)) return { start: [], waiting: [] };
+  const { controlPlane, oidc } = state.desired;
+  const machines = controlPlanesOf(state.machines);
+  const rollout = controlPlaneRollout(state);
+  const isComplete = machines.length === controlPlane.replicas && machines.every((each) => each.phase === 'Running' && isStaying(each));
+  const isRolling = outdatedControlPlanes(state).size > 0 && rollout.heldUp?.person !== true;
+  const isUploading = mustLookFirst(operation) && planUploadConfig(state, rollout) !== undefined;
+  if (!isComplete || isRolling || isUploading) {
+    return { start: [], waiting: [controlPlaneWait(state, { reasons: ['the login by OIDC is set once the control plane has changed'] })] };
+  }
+  return {
+    start: [{ kind: 'ConfigureLogin', purpose: 'settings', brings: loginHash(oidc), reasons: ['a login needs no new Machine'] }],
+    waiting: [],
+  };
 }

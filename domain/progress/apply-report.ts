@@ -8,7 +8,7 @@ import { type ResultOf, destroys, stepKinds, workOf } from '../steps/step-kinds.
 import { advanceMachine } from './machine-phases.ts';
 import type { Step, StepReport, StepKind, StoppedOutcome } from '../state/step.ts';
 import { passingErrors } from './outlast-failure.ts';
-import { blockOperation, bump } from '../state/update-state.ts';
+import { blockOperation } from '../state/update-state.ts';
 import type { MachinePhase } from '../state/machine.ts';
 import { recordDuration } from './durations.ts';
 
@@ -91,5 +91,5 @@ function mattersToOperation(state: ClusterState, operation: Operation, step: Ste
 }
 
 function withStep(state: ClusterState, step: Step): ClusterState {
-  return bump({ ...state, steps: state.steps.map((other) => (other.id === step.id ? step : other)) });
+  return { ...state, steps: state.steps.map((other) => (other.id === step.id ? step : other)) };
 }

@@ -8,7 +8,6 @@ import { type Operation, isOpen } from '../state/operation.ts';
 import { operationOfStep, unfinishedOperations } from '../state/operations-of.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import type { Step } from '../state/step.ts';
-import { bump } from '../state/update-state.ts';
 
 /** Records that a step has started. The step gets a generation that its Machine has not seen yet. */
 export function recordStarted(state: ClusterState, planned: PlannedStep, now: number): ClusterState {
@@ -41,11 +40,11 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
   // A Machine that is set up or upgraded gets the manifest's settings ahead of the others.
   const before = adds !== undefined || onMachine === 'upgrade' ? recordChanging(state) : state;
   const started = record.started?.(before, planned, now) ?? before;
-  return bump({
+  return {
     ...started,
     steps: [...state.steps.filter((other) => other.id !== id), step],
     machines: advanceMachine(started.machines, { name: planned.machine, phase, now }),
-  });
+  };
 }
 
 /**

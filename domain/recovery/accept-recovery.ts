@@ -9,7 +9,6 @@ import { describeClaims } from '../state/machine-data.ts';
 import { findOwner } from '../state/owner.ts';
 import { endRemediation } from '../state/record-remediation.ts';
 import { remediationOf } from '../state/remediation.ts';
-import { bump } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type Machine, controlPlanesOf } from '../state/machine.ts';
 import { wantedPublished, noDetector, noEgress, publishedBefore } from '../rollout/published.ts';
@@ -62,7 +61,7 @@ export function acceptRecovery(
       ...withoutEmpty({ reused, fewerReplicas: layout.fewerReplicas }),
     },
   };
-  return startOperation(bump(recovering), { verb: 'recover', onFailure: 'block', ...changeRequest });
+  return startOperation(recovering, { verb: 'recover', onFailure: 'block', ...changeRequest });
 }
 
 function drop({ machine, why, claims }: RecoveryLayout['dropped'][number], { actor, reason, now }: ChangeRequest): Machine {

@@ -1,7 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { startOperation } from '../state/accept-command.ts';
 import { newCluster } from '../state/new-cluster.ts';
-import { bump } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';
 import type { RecoverySource } from '../state/recovery.ts';
@@ -36,7 +35,7 @@ export function recoveredCluster(request: {
     addonsReady: restorable.beforeAddons !== true,
     recovery: { backup: { id, createdAt, kubernetesVersion }, from, acceptedAt: changeRequest.now, lost: [], stopped: true },
   };
-  return startOperation(bump(state), { verb: 'recover', onFailure: 'block', ...changeRequest });
+  return startOperation(state, { verb: 'recover', onFailure: 'block', ...changeRequest });
 }
 
 /** Drops the run that an older Slipway version had planned, because the new cluster would take it for a run that it has missed. */

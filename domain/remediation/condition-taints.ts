@@ -1,7 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { ownerOf } from '../state/owner.ts';
-import { bump } from '../state/update-state.ts';
 import { rulesOf } from '../signals/rules.ts';
 import { signalsOf } from '../signals/signals.ts';
 
@@ -18,5 +17,5 @@ export function withConditionTaints(state: ClusterState): ClusterState {
     if (JSON.stringify(conditionTaints) === JSON.stringify(taints)) return machine;
     return taints.length === 0 ? rest : { ...rest, conditionTaints: taints };
   });
-  return machines.every((machine, index) => machine === state.machines[index]) ? state : bump({ ...state, machines });
+  return machines.every((machine, index) => machine === state.machines[index]) ? state : { ...state, machines };
 }

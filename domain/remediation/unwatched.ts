@@ -1,7 +1,6 @@
 import { longestGapMs } from '../state/watched-time.ts';
 import { signalsOf } from '../signals/signals.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { bump } from '../state/update-state.ts';
 import { lateStarts } from './late-starts.ts';
 
 /** A worker's answer at the time `at`: it has watched without a gap since `since`. Both are epoch milliseconds. */
@@ -17,7 +16,7 @@ export function recordWatched(state: ClusterState, watched: Watched | undefined,
     lateStarts(state).length > 0 ||
     signalsOf(state).some((signal) => (signal.heardAt ?? signal.since) < since) ||
     state.operations.some(({ phase, startedAt }) => phase === 'Running' && startedAt < since);
-  return isAffected && since > (state.watchedSince ?? 0) ? bump({ ...state, watchedSince: since }) : state;
+  return isAffected && since > (state.watchedSince ?? 0) ? { ...state, watchedSince: since } : state;
 }
 
 /** True if a remediation has begun a restart or a replacement between these two states. */

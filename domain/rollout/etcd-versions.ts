@@ -41,7 +41,7 @@ export function recordEtcdVersions(state: ClusterState, etcd: Observed<readonly 
     const version = etcd.value.find((member) => isMemberOf(member, machine))?.version;
     return version === undefined ? machine : { ...machine, etcd: version };
   });
-  return machines.every((machine, index) => machine === state.machines[index]) ? state : { ...state, machines, version: state.version + 1 };
+  return machines.every((machine, index) => machine === state.machines[index]) ? state : { ...state, machines };
 }
 
 /**

@@ -9,7 +9,6 @@ import { hasGeneratedName, type Machine, type MachineUpgrade, describeUpgrade } 
 import type { Observed, ObservedData } from '../state/observation.ts';
 import { lastChange } from '../state/operations-of.ts';
 import { machinesOf, describeOwner, findDesired, findOwner, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
-import { bump } from '../state/update-state.ts';
 import { decideVersionChange } from '../version/decide-version-change.ts';
 import { knownFor } from '../version/known-versions.ts';
 import { isOlder } from '../version/oldest-version.ts';
@@ -172,7 +171,7 @@ export function recordUpgradeWays(
     .map(describeOwner);
   return more.length === 0
     ? counted
-    : bump({ ...counted, rollouts: { ...counted.rollouts, ways: { ...ways, preferred: [...preferred, ...more] } } });
+    : { ...counted, rollouts: { ...counted.rollouts, ways: { ...ways, preferred: [...preferred, ...more] } } };
 }
 
 function prefersInPlace(state: ClusterState, owner: Owner, data: ObservedData | undefined): boolean {
@@ -201,7 +200,7 @@ function recordHostShortage(state: ClusterState, free: Observed<FreeHosts> | und
   // Records nothing if an owner's free hosts were not counted, which happens if the manifest changed during the count.
   if (owners.length === 0 || counted.length < owners.length) return state;
   const inPlace = counted.filter(({ spare }) => spare <= 0).map(({ owner }) => describeOwner(owner));
-  return bump({ ...state, rollouts: { ...state.rollouts, ways: { rollout: rolloutId(state.desired), inPlace } } });
+  return { ...state, rollouts: { ...state.rollouts, ways: { rollout: rolloutId(state.desired), inPlace } } };
 }
 
 /** True if the owner has outdated Machines on SSH hosts, and no host is free for a surge Machine. False if the hosts were not counted. */

@@ -4,7 +4,6 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isSeenNotReady } from '../state/control-plane-health.ts';
 import type { Machine } from '../state/machine.ts';
 import { actionFor } from './rules.ts';
-import { bump } from '../state/update-state.ts';
 
 /**
  * How long an alert may continue after its Machine has recovered, because Prometheus evaluates its rules only at
@@ -72,7 +71,7 @@ export function recordAlerts(state: ClusterState, { uid, firing, resolved }: Ale
   const names = new Set(state.machines.map(({ name }) => name));
   const next = [...alerts.values()].filter(({ machine }) => names.has(machine)).slice(-mostAlerts);
   if (JSON.stringify(next) === JSON.stringify(before)) return state;
-  return bump(next.length === 0 ? rest : { ...rest, alerts: next });
+  return next.length === 0 ? rest : { ...rest, alerts: next };
 }
 
 /**

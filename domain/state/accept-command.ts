@@ -42,7 +42,6 @@ export function startOperation(state: ClusterState, start: OperationStart): Clus
     phase: phaseAtStart(state, verb),
     operations: forgetOldest([...before, operation]),
     operationCount: count,
-    version: state.version + 1,
   };
 }
 

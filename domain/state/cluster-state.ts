@@ -123,7 +123,7 @@ export type ClusterState = {
   readonly operationCount: number;
   /** Running steps, the steps of the newest operation, and ended steps that are not in the journal yet. */
   readonly steps: readonly Step[];
-  /** Increases with every change, so that a record saved late never overwrites a newer one. */
+  /** The cluster workflow's inbox increases it with every change, so that a record saved late never overwrites a newer one. */
   readonly version: number;
 };
 

@@ -1,11 +1,10 @@
 import type { ClusterState } from './cluster-state.ts';
 import type { ControlPlaneHealth } from './control-plane-health.ts';
-import { bump } from './update-state.ts';
 
 /** Stores the health of the control plane, or removes the field if there is no problem. */
 export function withHealth({ health: _before, ...state }: ClusterState, health: ControlPlaneHealth): ClusterState {
   const { lost, ...others } = health;
-  return bump(lost.length === 0 && Object.values(others).every((part) => part === undefined) ? state : { ...state, health });
+  return lost.length === 0 && Object.values(others).every((part) => part === undefined) ? state : { ...state, health };
 }
 
 /**

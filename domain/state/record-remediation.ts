@@ -2,7 +2,7 @@ import type { ClusterState } from './cluster-state.ts';
 import type { Step, DoneOutcome, StoppedOutcome } from './step.ts';
 import { withHealth } from './forget-health.ts';
 import { isUnderWay, type Remediation, type RemediationOutcome } from './remediation.ts';
-import { bump, changeMachine } from './update-state.ts';
+import { changeMachine } from './update-state.ts';
 import { isStaying } from './machine.ts';
 import { isStepRunning } from './plan-parts.ts';
 import { nextRestartAt } from './lost-machines.ts';
@@ -39,7 +39,7 @@ export function recordRestartOfLeaving(state: ClusterState, { machine = '' }: Pi
 export function expireRestarts(state: ClusterState, now: number): ClusterState {
   return state.machines
     .filter((machine) => (nextRestartAt(state, machine) ?? Infinity) <= now && !isStepRunning(state, machine, ['RestartMachine']))
-    .reduce((before, { name }) => bump(changeMachine(before, name, ({ restartedToLeaveAt: _at, ...machine }) => machine)), state);
+    .reduce((before, { name }) => changeMachine(before, name, ({ restartedToLeaveAt: _at, ...machine }) => machine), state);
 }
 
 /**
@@ -60,7 +60,7 @@ export function endRemediation(
 
 export function replaceRemediation(state: ClusterState, before: Remediation, next: Remediation): ClusterState {
   if (JSON.stringify(before) === JSON.stringify(next)) return state;
-  return bump({ ...state, remediations: (state.remediations ?? []).map((each) => (each === before ? next : each)) });
+  return { ...state, remediations: (state.remediations ?? []).map((each) => (each === before ? next : each)) };
 }
 
 function forgetOldest(state: ClusterState): ClusterState {

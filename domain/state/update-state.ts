@@ -3,17 +3,12 @@ import type { Evidence } from './evidence.ts';
 import type { Machine } from './machine.ts';
 import type { Operation } from './operation.ts';
 
-/** Returns the cluster state with its version number increased. Every function that changes the state calls this last. */
-export function bump(state: ClusterState): ClusterState {
-  return { ...state, version: state.version + 1 };
-}
-
 export function withOperation(state: ClusterState, operation: Operation): ClusterState {
-  return bump({ ...state, operations: state.operations.map((other) => (other.id === operation.id ? operation : other)) });
+  return { ...state, operations: state.operations.map((other) => (other.id === operation.id ? operation : other)) };
 }
 
 export function addMachines(state: ClusterState, machines: readonly Machine[]): ClusterState {
-  return bump({ ...state, machines: [...state.machines, ...machines] });
+  return { ...state, machines: [...state.machines, ...machines] };
 }
 
 export function changeMachine(state: ClusterState, name: string | undefined, change: (machine: Machine) => Machine): ClusterState {

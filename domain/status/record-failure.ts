@@ -10,10 +10,7 @@ export function failurePauseMs(failures: number): number {
   return Math.min(patience.longestMs, patience.firstMs * 2 ** Math.max(0, failures - 1));
 }
 
-/**
- * Records that a background task of the cluster workflow has failed. The state's version stays the same, because the cluster
- * has not changed and the store does not need a new record.
- */
+/** Records that a background task of the cluster workflow has failed. */
 export function recordFailure(
   state: ClusterState,
   { chore, evidence, now }: { readonly chore: Chore; readonly evidence: Evidence; readonly now: number },

@@ -1,15 +1,18 @@
-import { defined } from '../../api/defined.ts';
-import { isWellAgain, staysIfReady } from '../signals/well-again.ts';
+import { staysIfReady, isWellAgain } from '../signals/well-again.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hooksOf } from '../state/machine-annotations.ts';
-import { drainPhases } from '../state/phase.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import type { Step, StoppedOutcome } from '../state/step.ts';
 import { defineStep } from './define-step.ts';
 import { type HostFate, decideHostFate } from './host-fate.ts';
-import { type DrainInput, drainInput, machineInput, machineOfStep } from './machine-inputs.ts';
-import { keepForData, openTicket } from './record-breakfix.ts';
+import { type DrainInput, machineInput, machineOfStep, drainInput } from './machine-inputs.ts';
 import { recordUncordoned } from './record-patch.ts';
+import { describeClaims } from '../state/machine-data.ts';
+import type { BreakfixTicket } from '../state/breakfix.ts';
+import type { Machine } from '../state/machine.ts';
+import { automatic } from '../state/operation.ts';
+import { defined } from '../../api/defined.ts';
+import { drainPhases } from '../state/phase.ts';
 import { forgetIfTooFar, keepMachine, rememberWhereFrom, takeBack } from './take-back.ts';
 
 type RemovalInput = DrainInput &
@@ -104,4 +107,29 @@ function recordStoppedRemoval(state: ClusterState, step: Step, outcome: StoppedO
 function hasNewHook(state: ClusterState, step: Step): boolean {
   const machine = step.endsAfterDrain === true ? undefined : machineOfStep(state, step);
   return machine !== undefined && machine.deletion?.keep !== true && hooksOf(state, machine, 'pre-terminate').length > 0;
+}
+
+/** Turns a Machine's removal into a breakfix if the planner has found data on it that must be kept. */
+function keepForData(machines: readonly Machine[], { machine: name, data }: PlannedStep, now: number): readonly Machine[] {
+  if (data?.kept === undefined) return machines;
+  const holds = `it holds the data of ${describeClaims(data.kept)}`;
+  return machines.map((machine) => {
+    const { deletion = { actor: automatic, at: now } } = machine;
+    if (machine.name !== name || deletion.keep === true) return machine;
+    const reason = deletion.reason === undefined ? holds : `${deletion.reason}; ${holds}`;
+    return { ...machine, deletion: { ...deletion, reason, keep: true } };
+  });
+}
+
+/** Records a breakfix ticket after a removal that has kept the Machine's infrastructure for a person to examine. */
+function openTicket(
+  state: ClusterState,
+  name: string | undefined,
+  { journal, now }: { readonly journal?: readonly string[]; readonly now: number },
+): ClusterState {
+  const machine = state.machines.find((each) => each.name === name);
+  if (machine?.deletion?.keep !== true) return state;
+  const { actor, reason = 'it is unhealthy' } = machine.deletion;
+  const ticket: BreakfixTicket = { machine, since: now, actor, reason, ...(journal === undefined ? {} : { journal }) };
+  return { ...state, breakfix: [...(state.breakfix ?? []), ticket] };
 }

@@ -28,7 +28,7 @@ const asking = {
   }),
   observeBackups: async () => ({ count: 1 }),
   pruneBackups: async () => {
-    throw ApplicationFailure.create({ type: 'BackupCredentialsError', message: 'may not delete' });
+    throw ApplicationFailure.create({ nonRetryable: true, type: 'BackupCredentialsError', message: 'may not delete' });
   },
 };
 

@@ -12,7 +12,7 @@ const { env, startWorld, startWithCluster, apply, create, send, until, untilEnde
 const findBackupSource = (): never => {
   throw ApplicationFailure.nonRetryable('there are no backups here');
 };
-const lack = (message: string) => () => ApplicationFailure.create({ type: 'NoHostError', message });
+const lack = (message: string) => () => ApplicationFailure.create({ nonRetryable: true, type: 'NoHostError', message });
 
 describe.each(everyPassToo)('a permanent failure of a step (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
@@ -100,7 +100,8 @@ describe.each(everyPassToo)('a permanent failure of a step (continue-as-new afte
 });
 
 /** Creates an error that Temporal retries without its usual backoff, which would take 35 s until the last attempt. */
-const unavailable = (type: string, message: string) => ApplicationFailure.create({ type, message, nextRetryDelay: '10 ms' });
+const unavailable = (type: string, message: string) =>
+  ApplicationFailure.create({ nonRetryable: true, type, message, nextRetryDelay: '10 ms' });
 
 describe('transient failures', () => {
   test('an API server or a Docker engine that is unavailable for a while does not block a create', async () => {
@@ -186,7 +187,12 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
   test('a failed allocation of addresses blocks the create before anything exists', async () => {
     await using world = await startWorld();
     world.failing.set('allocateCluster', () =>
-      ApplicationFailure.create({ type: 'OwnedByAnotherError', message: 'no subnet is free', details: [{ attempt: 4 }] }),
+      ApplicationFailure.create({
+        nonRetryable: true,
+        type: 'OwnedByAnotherError',
+        message: 'no subnet is free',
+        details: [{ attempt: 4 }],
+      }),
     );
     await apply(desiredCluster('nowhere', 1, 0));
     const state = await until('nowhere', isBlocked);
@@ -229,7 +235,8 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
       expect(operationOf(state).phase).toBe('Running');
       return state.machines;
     };
-    const fail = (type: string) => world.failing.set('claimPlaces', () => ApplicationFailure.create({ type, message: type }));
+    const fail = (type: string) =>
+      world.failing.set('claimPlaces', () => ApplicationFailure.create({ nonRetryable: true, type, message: type }));
     fail('HostsOrderedError');
     await apply(desiredCluster(name, 1, 1));
     expect([await untilHeld('HostsOrderedError'), countCalls(world, 'ensureInfrastructure')]).toEqual([[], 0]);

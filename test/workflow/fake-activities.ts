@@ -20,9 +20,22 @@ import type { PlanFacts } from '../../domain/holds/facts.ts';
 import { unknownObservation } from '../../domain/state/observation.ts';
 import { healthyFacts } from '../healthy-facts.ts';
 import type { KubeadmStage } from '../../domain/kubeadm/scripts.ts';
-import type { HostActivities } from '../../workflows/contracts/host-activities.ts';
+import type { HostActivities } from '../../activities/all.ts';
 import type { createUptimeActivities } from '../../activities/watch/uptime-activities.ts';
 import type { createRiskActivities } from '../../activities/watch/risk-activities.ts';
+import { createBackupActivities } from '../../activities/backup/backup-activities.ts';
+import { createDrillActivities } from '../../activities/backup-server/drill-activities.ts';
+import { createJoinActivities } from '../../activities/provider-hosts/join.ts';
+import { createRehearsalActivities } from '../../activities/backup-server/rehearsal-activities.ts';
+
+/** Backups run only in the simulated world. */
+type FakedHostActivities = Omit<
+  HostActivities,
+  keyof (ReturnType<typeof createBackupActivities> &
+    ReturnType<typeof createDrillActivities> &
+    ReturnType<typeof createRehearsalActivities> &
+    ReturnType<typeof createJoinActivities>)
+>;
 
 type ControlActivities = ReturnType<typeof createRecordActivities> &
   Record<'findBackupSource', () => Promise<never>> &
@@ -49,7 +62,7 @@ export type Call = {
 
 export type FakeWorld = {
   readonly control: ControlActivities;
-  readonly host: HostActivities;
+  readonly host: FakedHostActivities;
   readonly calls: Call[];
   /** Activities that fail from now on, by name, with a function that makes the error. */
   readonly failing: Map<string, (call: Call) => Error | undefined>;
@@ -105,7 +118,7 @@ type Act = (activity: string, machine?: string, stage?: KubeadmStage) => Promise
 
 const machineOf = z.object({ machine: z.object({ name: z.string() }) });
 
-function hostActivities(act: Act): HostActivities {
+function hostActivities(act: Act): FakedHostActivities {
   const answering =
     <const Answer>(activity: string, answer: Answer) =>
     async (task: object) => {
@@ -363,5 +376,10 @@ function inventoryActivities(act: Act): ReturnType<typeof createInventoryActivit
 
 /** The error with which kubeadm's failure reaches a workflow. */
 export function kubeadmFailure(): Error {
-  return ApplicationFailure.create({ type: 'KubeadmFailedError', message: 'kubeadm exited with 1', details: [{ attempt: 1 }] });
+  return ApplicationFailure.create({
+    nonRetryable: true,
+    type: 'KubeadmFailedError',
+    message: 'kubeadm exited with 1',
+    details: [{ attempt: 1 }],
+  });
 }

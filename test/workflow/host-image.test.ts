@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { HostActivities } from '../../workflows/contracts/host-activities.ts';
+import type { HostActivities } from '../../activities/all.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { mapOwners } from '../../domain/state/owner.ts';

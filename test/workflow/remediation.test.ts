@@ -3,7 +3,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { MachineRole } from '../../domain/state/machine.ts';
 import type { Owner } from '../../domain/state/owner.ts';
-import type { HostActivities } from '../../workflows/contracts/host-activities.ts';
+import type { HostActivities } from '../../activities/all.ts';
 import { namesOf, operationEnded, refusedAs } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
 import { simulatedDesired } from './simulated-world.ts';

@@ -31,7 +31,7 @@ export function peekState(cluster: string): ClusterState | undefined {
 
 /** Makes workflows cheaper to run in this process. Call it once, before the first worker is created. */
 export function economizeSandbox(): void {
-  // Disables promise hooks, as workers/no-call-stacks.mjs does in the threads of a real worker.
+  // Disables promise hooks, which only fill the Web UI's call stacks.
   Object.assign(v8.promiseHooks, { createHook: () => () => undefined });
   // By default V8's garbage collection takes a tenth of the tests' time, and discards compiled code that the next test needs.
   v8.setFlagsFromString('--heap-growing-percent=150');

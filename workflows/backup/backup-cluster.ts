@@ -10,12 +10,12 @@ import {
   uuid4,
 } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import type { createBackupActivities, SnapshotTask, UploadTask } from '../../activities/backup/backup-activities.ts';
+import type { SnapshotTask, UploadTask } from '../../activities/backup/backup-activities.ts';
 import type { createBackupRequestActivities } from '../../activities/backup/backup-request-activities.ts';
 import { isBackupId, makeBackupId } from '../../domain/backup/backup-id.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { PhaseRecord } from '../../domain/state/step.ts';
-import { once, quick, remote, transfer, finalErrors } from '../contracts/activity-options.ts';
+import { once, quick, remote, transfer } from '../contracts/activity-options.ts';
 import type { BackupInput, RecoveryBackupInput, RecoveryBackupResult } from '../contracts/backup-contracts.ts';
 import { controlTaskQueue, hostTaskQueue } from '../contracts/contracts.ts';
 import { renderStepDetails } from '../details/step-details.ts';
@@ -26,9 +26,9 @@ import { staleOf } from '../../domain/state/backup-stale.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { isDrillDue } from '../../domain/backup/drill.ts';
 import { startDrill } from './drill-backup.ts';
+import type { HostActivities } from '../../activities/all.ts';
 
 type Requests = ReturnType<typeof createBackupRequestActivities>;
-type HostActivities = ReturnType<typeof createBackupActivities>;
 
 /**
  * Takes one backup of a cluster. It does not wait for changes of the control plane, because it only reads from an etcd member that no step
@@ -51,7 +51,7 @@ export async function backupForRecovery({ of, ...input }: RecoveryBackupInput): 
 }
 
 /** Retries while a recovery waits: enough for a killed worker or a lost connection, and none if the data cannot be had. */
-const hurried = { maximumAttempts: 3, nonRetryableErrorTypes: [...finalErrors, 'NoSnapshotMemberError', 'SnapshotFailedError'] };
+const hurried = { maximumAttempts: 3, nonRetryableErrorTypes: ['NoSnapshotMemberError', 'SnapshotFailedError'] };
 
 /** @returns undefined if only a survivor's backup is wanted, and etcd has a majority */
 async function backUp(input: BackupInput, forRecovery?: RecoveryBackupInput['of']): Promise<BackupResult | undefined> {

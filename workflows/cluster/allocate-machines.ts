@@ -6,7 +6,7 @@ import { nextAddresses } from '../../domain/network/allocation.ts';
 import type { MachinePlaces } from '../../domain/network/reach.ts';
 import { existingMachines } from '../../domain/state/breakfix.ts';
 import { isDeleting } from '../../domain/state/operation.ts';
-import { addMachines, bump } from '../../domain/state/update-state.ts';
+import { addMachines } from '../../domain/state/update-state.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { nameMissingMachines, type NamedMachine, replicasToName } from '../../domain/plan/name-machines.ts';
@@ -71,7 +71,7 @@ async function allocateAll(inbox: ClusterInbox): Promise<void> {
   });
   inbox.update((state) =>
     addMachines(
-      bump({ ...state, allocation }),
+      { ...state, allocation },
       pendingMachines(missing, { subnet: allocation.subnet, taken: machines.map(({ address }) => address), places }),
     ),
   );
@@ -98,7 +98,8 @@ export async function allocateMachines(inbox: ClusterInbox, desired: DesiredClus
     ...defined({ hosts: hostsFor(missing) }),
   });
   const named = pendingMachines(missing, { subnet: allocation.subnet, taken: existing.map((machine) => machine.address), places });
-  inbox.update(({ claimsUnsure: _settled, ...state }) => (named.length === 0 ? state : addMachines(state, named)));
+  inbox.note(({ claimsUnsure: _settled, ...state }) => state);
+  if (named.length > 0) inbox.update((state) => addMachines(state, named));
 }
 
 /** Returns, by Machine name, what each Machine requires of its SSH host. Undefined if none of the Machines runs on an SSH host. */

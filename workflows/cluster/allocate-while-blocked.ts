@@ -23,7 +23,7 @@ export async function nameReplacements(inbox: ClusterInbox): Promise<readonly Wa
     await allocateMachines(inbox, desired);
     return [];
   } catch (error) {
-    inbox.update((current) => ({ ...current, claimsUnsure: true }));
+    inbox.note((current) => ({ ...current, claimsUnsure: true }));
     // Ignores a lack of free hosts if an operation is already waiting for a host. The replacement is allocated once it continues.
     if (isFailure(error, 'NoHostError') && state.operations.some(waitsForHost)) return [];
     if (isFailure(error, 'HostsOrderedError') || isFailure(error, 'NotProvisionedError')) {
@@ -44,10 +44,8 @@ export async function askForHosts(inbox: ClusterInbox): Promise<void> {
     } catch (error) {
       if (isCancellation(error)) throw error;
       const evidence = allocationEvidence(error, inbox.current());
-      inbox.update((current) => ({
-        ...changeWaiting(current, id, (state, operation) => withReason(state, operation, evidence)),
-        claimsUnsure: true,
-      }));
+      inbox.note((current) => ({ ...current, claimsUnsure: true }));
+      inbox.update((current) => changeWaiting(current, id, (state, operation) => withReason(state, operation, evidence)));
       continue;
     }
     inbox.update((current) => changeWaiting(current, id, goOn));

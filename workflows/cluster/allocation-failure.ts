@@ -24,7 +24,7 @@ type Attempt = { readonly state: ClusterState; readonly running: readonly Operat
  */
 export function handleAllocationFailure(inbox: ClusterInbox, error: unknown, { state, running, surge }: Attempt): readonly Wait[] {
   if (passingErrors.some((name) => isFailure(error, name))) {
-    inbox.update((current) => ({ ...current, claimsUnsure: true }));
+    inbox.note((current) => ({ ...current, claimsUnsure: true }));
     throw error;
   }
   if (surge.some((each) => mayLeaveFirst(state, each)) && isFailure(error, 'NoHostError')) {
@@ -42,7 +42,8 @@ export function handleAllocationFailure(inbox: ClusterInbox, error: unknown, { s
   const concerned = running.filter(
     ({ scope }) => missing.length === 0 || missing.some(({ role, owner: name }) => touchesOwner(scope, { role, name })),
   );
-  inbox.update((current) => ({ ...blockAll(current, concerned, evidence), claimsUnsure: true }));
+  inbox.note((current) => ({ ...current, claimsUnsure: true }));
+  inbox.update((current) => blockAll(current, concerned, evidence));
   return [];
 }
 

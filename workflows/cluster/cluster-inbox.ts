@@ -32,8 +32,19 @@ export class ClusterInbox {
     return this.#state;
   }
 
+  /** Changes the state, so that the main loop plans again and saves it. `change` must return the same object if it has no news. */
   update(change: (state: ClusterState) => ClusterState): void {
+    this.#replace(change(this.current()));
+  }
+
+  /** Changes the workflow's own bookkeeping. The version stays, because neither the planner nor the store needs to hear of it at once. */
+  note(change: (state: ClusterState) => ClusterState): void {
     this.#state = change(this.current());
+  }
+
+  /** The only place that increases the state's version. An adoption may bring a higher one. */
+  #replace(next: ClusterState): void {
+    if (next !== this.#state) this.#state = { ...next, version: Math.max(next.version, this.#state?.version ?? 0) + 1 };
   }
 
   /**
@@ -53,14 +64,14 @@ export class ClusterInbox {
   carryOut<Name extends CommandName>(name: Name, request: Requests[Name]): CommandAccepted {
     const { state, answer } = this.decide(name, request);
     if (state !== this.#state) this.commands += 1;
-    this.#state = state;
+    this.#replace(state);
     return answer;
   }
 
   /** Handles a workflow cancellation from Temporal's Web UI by cancelling the cluster's open operations, if there are any. */
   cancelFromOutside(): void {
     this.commands += 1;
-    if (this.#state !== undefined) this.#state = cancelAll(this.#state);
+    if (this.#state !== undefined) this.update(cancelAll);
   }
 }
 

@@ -82,7 +82,7 @@ export class ClusterRecorder {
     try {
       await storeWith(summarize(state, journal)).recordCluster({ state, journal, ...defined({ after: this.#stored }) });
       this.#stored = state.version;
-      this.#inbox.update((current) => forgetJournaled(current, (id) => this.#journaled.has(id)));
+      this.#inbox.note((current) => forgetJournaled(current, (id) => this.#journaled.has(id)));
     } catch (error) {
       if (isCancellation(error)) throw error;
       for (const entry of journal) this.#journaled.delete(entry.id);

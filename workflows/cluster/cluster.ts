@@ -93,6 +93,18 @@ type Parts = {
   readonly summary: PublishedSummary;
 };
 
+/**
+ * The main loop. Each pass takes at most one signal, plans, starts steps, saves, and sleeps until the state changes or something is due.
+ * Whoever changes it has to keep these invariants:
+ * 1. Commands change the state during every `await`. Read `inbox.current()` again after one. `reconcile` drops a plan that a command has
+ *    outdated.
+ * 2. Signals wait until the state has settled, and are taken one at a time, so that a replay sees them in the same order (ADR 12).
+ * 3. Every change goes through `inbox.update`, which increases the version and so causes another pass. A function that has no news returns
+ *    the state that it got; otherwise the loop would never rest.
+ * 4. The store has a Machine's name before the Machine is made, and a command's result before the command is answered (ADR 52).
+ * 5. No failed activity ends the workflow. `failures.attempt` shows it and tries again.
+ * 6. The state is all that outlasts a continue-as-new or a take-over. Whatever else a pass remembers must be safe to forget.
+ */
 async function keepCluster(input: ClusterWorkflowInput, parts: Parts): Promise<ClusterWorkflowResult> {
   const { inbox, recorder, answered, shortSteps, summary } = parts;
   // Update-with-start is not atomic. If the first update is refused, this workflow must end, because there is no
@@ -164,10 +176,11 @@ async function keepCluster(input: ClusterWorkflowInput, parts: Parts): Promise<C
       await recorder.save();
       await untilChanged(inbox, untilDue);
       await condition(allHandlersFinished);
+      inbox.signals.takeAll();
       await continueAsNew<typeof clusterWorkflow>({
         ...input,
         ...recorder.forNextRun(),
-        state: inbox.signals.informed(),
+        state: inbox.current(),
         answered: answered(),
       });
     }

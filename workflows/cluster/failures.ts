@@ -32,11 +32,11 @@ export class Failures {
       this.#failures.set(chore, (this.#failures.get(chore) ?? 0) + 1);
       const evidence = toEvidence(error, `cluster/${this.#inbox.current().identity.name}: ${chore}`);
       log.warn("the cluster's workflow failed at a task, and retries it", { chore, ...evidence });
-      this.#inbox.update((state) => recordFailure(state, { chore, evidence, now: Date.now() }));
+      this.#inbox.note((state) => recordFailure(state, { chore, evidence, now: Date.now() }));
       return false;
     }
     this.#failures.delete(chore);
-    this.#inbox.update((state) => endFailure(state, chore));
+    this.#inbox.note((state) => endFailure(state, chore));
     return true;
   }
 

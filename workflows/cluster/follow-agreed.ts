@@ -1,6 +1,6 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
-import { blockOperation, bump, withOperation } from '../../domain/state/update-state.ts';
+import { blockOperation, withOperation } from '../../domain/state/update-state.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import type { PlanFacts } from '../../domain/holds/facts.ts';
 import { joinPlans, type ClusterStepPlan } from '../../domain/plan/plan-steps.ts';
@@ -52,7 +52,7 @@ async function followOne(inbox: ClusterInbox, { operation, plan, facts, commands
   const followed = followPlan(inbox.current(), operation, plan.start);
   if (followed.action === 'stop') return stop(inbox, [operation, followed.agreedIn], followed.reasons);
   if (followed.state.operations !== inbox.current().operations) {
-    inbox.update((state) => bump({ ...state, operations: followed.state.operations }));
+    inbox.update((state) => ({ ...state, operations: followed.state.operations }));
   }
   return plan;
 }

@@ -1,6 +1,5 @@
 import { decideLeftWebhooks, recordWebhooksAside } from '../../domain/recovery/webhooks/put-back.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
-import { bump } from '../../domain/state/update-state.ts';
 import { onHost } from '../contracts/host-activities.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 
@@ -11,5 +10,5 @@ export async function putLeftWebhooksBack(inbox: ClusterInbox): Promise<void> {
   if (decideLeftWebhooks(state).action === 'leave' || allocation === undefined) return;
   await onHost(servingHost(state), { summary: 'put admission webhooks back' }).brief.putWebhooksBack({ cluster, allocation, waitMs: 0 });
   // Decides again, because a command may have continued the recovery meanwhile.
-  inbox.update((now) => (decideLeftWebhooks(now).action === 'leave' ? now : bump(recordWebhooksAside(now, false))));
+  inbox.update((now) => (decideLeftWebhooks(now).action === 'leave' ? now : recordWebhooksAside(now, false)));
 }

@@ -19,7 +19,6 @@ import { ensureMachinesNamed } from './allocate-machines.ts';
 import { askForHosts, nameReplacements } from './allocate-while-blocked.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { ClusterRecorder } from './cluster-recorder.ts';
-import { lookForGap, remediateWatched } from './watched-time.ts';
 import { followAgreed, type Planned } from './follow-agreed.ts';
 import type { ShortSteps } from './short-steps.ts';
 import { cancelSteps } from './interrupted-steps.ts';
@@ -31,7 +30,10 @@ import { recordEtcdVersions } from '../../domain/rollout/etcd-versions.ts';
 import { recordUpgradeWays } from '../../domain/rollout/upgrade-way.ts';
 import { chore } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
-import { proxyActivities } from '@temporalio/workflow';
+import { beginRemediations } from '../../domain/commands/remediate.ts';
+import { hasBegunAction, recordWatched } from '../../domain/remediation/unwatched.ts';
+import type { createUptimeActivities } from '../../activities/watch/uptime-activities.ts';
+import { ActivityFailure, proxyActivities } from '@temporalio/workflow';
 
 const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...chore, summary: 'observe the cluster' });
 
@@ -117,4 +119,30 @@ async function planWithFacts(inbox: ClusterInbox, awaited: readonly Wait[]): Pro
 function planNow(inbox: ClusterInbox, facts: PlanFacts | undefined, awaited: readonly Wait[]): ClusterStepPlan {
   inbox.update((state) => recordWindows(state, Date.now()));
   return planSteps(inbox.current(), facts, awaited);
+}
+
+const { findWatchedTime } = proxyActivities<ReturnType<typeof createUptimeActivities>>({ ...chore, summary: 'look for gaps in watching' });
+
+/** Starts the remediations that are due. Before it restarts or replaces a Machine, `lookForGap` may start their delays anew. */
+async function remediateWatched(inbox: ClusterInbox): Promise<void> {
+  const before = inbox.current();
+  const after = beginRemediations(before, Date.now());
+  if (!hasBegunAction(before, after)) return inbox.update(() => after);
+  await lookForGap(inbox);
+  inbox.update((state) => beginRemediations(state, Date.now()));
+}
+
+/**
+ * Asks the cluster's worker whether it has been watching, because this workflow's timers also run while the worker is stopped or asleep.
+ * @returns true if the state's `watchedSince` has moved
+ */
+async function lookForGap(inbox: ClusterInbox): Promise<boolean> {
+  const { identity: cluster, allocation, watchedSince } = inbox.current();
+  if (allocation === undefined) return false;
+  const watched = await findWatchedTime({ cluster, allocation }).catch((error: unknown) => {
+    if (!(error instanceof ActivityFailure)) throw error;
+    return undefined;
+  });
+  inbox.update((state) => recordWatched(state, watched, Date.now()));
+  return inbox.current().watchedSince !== watchedSince;
 }

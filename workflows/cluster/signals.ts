@@ -6,7 +6,7 @@ import type { StepReport } from '../../domain/state/step.ts';
 type Change = (state: ClusterState) => ClusterState;
 /** An entry in the cluster workflow's signal queue. `change` is undefined while the entry is a placeholder for a step's result. */
 type Place = { change?: Change; /** The step's report, if the signal came from a step. */ report?: StepReport };
-type Holder = { readonly hasState: () => boolean; readonly current: () => ClusterState; readonly update: (change: Change) => void };
+type Holder = { readonly hasState: () => boolean; readonly update: (change: Change) => void };
 
 /** Every so many passes of the main loop take a signal in any case, so that a state that never settles cannot starve them. */
 const mostPassesWithout = 10;
@@ -68,12 +68,10 @@ export class ClusterSignals {
     return next.report;
   }
 
-  /**
-   * Returns the cluster state with all queued signals applied, as input for the run after a continue-as-new. Queries and commands see only
-   * the signals that the main loop has already handled.
-   */
-  informed(): ClusterState {
-    return this.#waiting.reduce((state, { change }) => change?.(state) ?? state, this.#holder.current());
+  /** Applies all queued signals, which a continue-as-new would lose. */
+  takeAll(): void {
+    for (const { change } of this.#waiting) if (change !== undefined) this.#holder.update(change);
+    this.#waiting = [];
   }
 
   /**

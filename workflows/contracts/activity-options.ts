@@ -12,67 +12,6 @@ import { interruptions } from '../../domain/state/own-failures.ts';
 /** Errors of the store that are caused by the content of a request. A retry would fail in the same way. */
 const refusedByStore = ['RecordConflictError', 'PlainSecretError', 'StoreVersionError', 'StoreKeyError'] as const;
 
-/** Class names of errors that a retry cannot solve. */
-export const finalErrors: readonly string[] = [
-  ...refusedByStore,
-  'HostKeyChangedError',
-  'NotScaledError',
-  'SshAuthenticationError',
-  'OwnedByAnotherError',
-  'HostNotClaimedError',
-  'HostRefusedError',
-  'NoHostError',
-  'HostsOrderedError',
-  'NotProvisionedError',
-  'PoolInUseError',
-  'HostAwayError',
-  'VersionNotAvailableError',
-  'EngineNotSuitableError',
-  'ClusterDeletedError',
-  'KubeadmFailedError',
-  'FencedAttemptError',
-  'AdmissionRefusedError',
-  'ClusterNotFoundError',
-  'RevisionNotFoundError',
-  'SecretBoxError',
-  'SettingRefusedError',
-  'SettingsRestoredError',
-  'EndpointError',
-  'SecretNotFoundError',
-  'CertificateLifetimeError',
-  'IdentityRefusedError',
-  'KubeconfigNotFoundError',
-  'NotRevocableError',
-  'LoginRefusedError',
-  'DecisionNotFoundError',
-  'DetectorFailedError',
-  'ContainerdConfigError',
-  'UpdatesFailedError',
-  'HostImageError',
-  'ReinstallError',
-  'NotRenewedError',
-  'EtcdFullError',
-  'NoPackageSourcesError',
-  'HostNotFoundError',
-  'HostInUseError',
-  'HostOutOfReachError',
-  'HostDiskFullError',
-  'NotInstalledBySlipwayError',
-  'PkiUnreadableError',
-  'DrainImpossibleError',
-  'AddonsNotReadyError',
-  'HelmGaveUpError',
-  'AnswerTooLargeError',
-  'BackupCredentialsError',
-  'BackupDestinationFullError',
-  'BackupDestinationMissingError',
-  'BackupNotFoundError',
-  'BackupNotOpenedError',
-  'RehearsalFailedError',
-  'OnlyFormerBackupError',
-  'WebhookRefusedError',
-];
-
 /**
  * Failures that Temporal hands to a step's workflow at once, because each of its own retries would use up an attempt. The step then starts
  * the phase again. The last entry is Temporal's name for a heartbeat timeout.
@@ -93,7 +32,7 @@ function profile(startToCloseTimeout: Duration, retry: RetryPolicy): ActivityOpt
     // A cancelled step ends only after its activity has really stopped, because the next step may remove what the
     // activity was creating.
     cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
-    retry: { ...backOff, nonRetryableErrorTypes: [...finalErrors], ...retry },
+    retry: { ...backOff, ...retry },
   };
 }
 
@@ -106,12 +45,12 @@ export const quick = profile('60 seconds', { maximumAttempts: 8 });
  */
 export const admission = profile('5 minutes', {
   maximumAttempts: 8,
-  nonRetryableErrorTypes: [...finalErrors, 'DockerUnreachableError', 'DockerPermissionError'],
+  nonRetryableErrorTypes: ['DockerUnreachableError', 'DockerPermissionError'],
 });
 
 /**
- * Activity options for reads and writes that must succeed before the workflow can continue. Retried without limit, except for
- * permanent errors.
+ * Activity options for reads and writes that must succeed before the workflow can continue. Retried without limit, also after a
+ * final error, unless the store refuses the request itself.
  */
 export const persistent = profile('60 seconds', { maximumInterval: '30 seconds', nonRetryableErrorTypes: [...refusedByStore] });
 

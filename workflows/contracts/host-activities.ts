@@ -1,17 +1,4 @@
 import { proxyActivities, type ActivityOptions } from '@temporalio/workflow';
-import type { createClusterReleaseActivities } from '../../activities/adopt/release-activities.ts';
-import type { createAutoscalerActivities } from '../../activities/autoscaler/autoscaler-activities.ts';
-import type { createBootstrapActivities } from '../../activities/kubeadm/bootstrap-activities.ts';
-import type { createCertificateActivities } from '../../activities/pki/certificate-activities.ts';
-import type { createDefragmentActivities } from '../../activities/etcd/defragment-activities.ts';
-import type { createDetectorActivities } from '../../activities/remediation/detector-activities.ts';
-import type { createEgressActivities } from '../../activities/egress/egress-activities.ts';
-import type { createEtcdActivities } from '../../activities/etcd/etcd-activities.ts';
-import type { createFlannelActivities } from '../../activities/addons/flannel-activities.ts';
-import type { createHelmActivities } from '../../activities/helm/helm-activities.ts';
-import type { createInfrastructureActivities } from '../../activities/providers/infrastructure-activities.ts';
-import type { createKubernetesActivities } from '../../activities/kubernetes/kubernetes-activities.ts';
-import type { createLoginActivities } from '../../activities/kubeadm/login-activities.ts';
 import {
   boot,
   brief,
@@ -28,48 +15,8 @@ import {
   notRetrying,
 } from './activity-options.ts';
 import { sshErrors } from '../../domain/progress/outlast-failure.ts';
-import type { createNetworkActivities } from '../../activities/providers/network-activities.ts';
-import type { createPatchActivities } from '../../activities/patch/patch-activities.ts';
-import type { createRemovalActivities } from '../../activities/providers/removal-activities.ts';
-import type { createRemediationActivities } from '../../activities/remediation/remediation-activities.ts';
-import type { createReuseActivities } from '../../activities/recovery/reuse-activities.ts';
-import type { createRecoveryActivities } from '../../activities/recovery/recovery-activities.ts';
-import type { createSecretsKeyActivities } from '../../activities/secrets-key/secrets-key-activities.ts';
-import type { createSoftwareActivities } from '../../activities/providers/software-activities.ts';
-import type { createUpgradeActivities } from '../../activities/kubeadm/upgrade-activities.ts';
-import type { createWebhookActivities } from '../../activities/recovery/webhook-activities.ts';
 import { hostTaskQueue, makingTaskQueue, waitingTaskQueue } from './contracts.ts';
-import type { createSettingsActivities } from '../../activities/kubeadm/settings-activities.ts';
-import type { createEndpointActivities } from '../../activities/hosts/endpoint-activities.ts';
-import type { createMirrorActivities } from '../../activities/mirror/mirror-activities.ts';
-
-/** Activities that need the Docker engine or the networks of a provider host. */
-export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
-  ReturnType<typeof createNetworkActivities> &
-  ReturnType<typeof createInfrastructureActivities> &
-  ReturnType<typeof createSoftwareActivities> &
-  ReturnType<typeof createBootstrapActivities> &
-  ReturnType<typeof createCertificateActivities> &
-  ReturnType<typeof createDefragmentActivities> &
-  ReturnType<typeof createDetectorActivities> &
-  ReturnType<typeof createEgressActivities> &
-  ReturnType<typeof createEtcdActivities> &
-  ReturnType<typeof createFlannelActivities> &
-  ReturnType<typeof createHelmActivities> &
-  ReturnType<typeof createKubernetesActivities> &
-  ReturnType<typeof createLoginActivities> &
-  ReturnType<typeof createMirrorActivities> &
-  ReturnType<typeof createSettingsActivities> &
-  ReturnType<typeof createEndpointActivities> &
-  ReturnType<typeof createRemovalActivities> &
-  Omit<ReturnType<typeof createClusterReleaseActivities>, 'planClusterRelease'> &
-  ReturnType<typeof createPatchActivities> &
-  ReturnType<typeof createRemediationActivities> &
-  ReturnType<typeof createSecretsKeyActivities> &
-  ReturnType<typeof createUpgradeActivities> &
-  ReturnType<typeof createRecoveryActivities> &
-  ReturnType<typeof createReuseActivities> &
-  ReturnType<typeof createWebhookActivities>;
+import type { HostActivities } from '../../activities/all.ts';
 
 /**
  * Text that Temporal's timeline shows for an activity. `activityId` is set if the workflow has to recognize the

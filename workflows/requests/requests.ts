@@ -15,7 +15,8 @@ import type { VerifiedBackup } from '../../domain/backup/backup-view.ts';
 import { judgeRecovery } from '../cluster/survey-recovery.ts';
 import { admission, interactive, once, quick, survey, transfer, transferOnce } from '../contracts/activity-options.ts';
 import { hostTaskQueue, waitingTaskQueue } from '../contracts/contracts.ts';
-import { onHost, type HostActivities } from '../contracts/host-activities.ts';
+import { onHost } from '../contracts/host-activities.ts';
+import type { HostActivities } from '../../activities/all.ts';
 import type { createContinuationActivities } from '../../activities/continuation/continuation-activities.ts';
 
 /**

@@ -5,7 +5,7 @@ import type { AutoscalerDecision, ScaleUp } from '../decision.ts';
 import { findDifferences, viewGroups, type GroupView } from './group-views.ts';
 import type { AutoscalerInput } from '../input.ts';
 import type { AutoscalerMemory } from '../memory.ts';
-import { findOutage } from '../place/node-standing.ts';
+import { findOutage } from '../place/node-readiness.ts';
 import { placedPods } from '../place/placed-pods.ts';
 import { findPending } from './pending-pods.ts';
 import { Snapshot } from '../place/snapshot.ts';

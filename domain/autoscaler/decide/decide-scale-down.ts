@@ -9,7 +9,7 @@ import type { Stay } from '../refusal.ts';
 import { Budgets, findDrainRule, isLongTerminating } from './drain-rules.ts';
 import { NodeDrainSimulator, type Leaver } from './empty-node.ts';
 import type { GroupView } from './group-views.ts';
-import { findGpu, isGpu, lacksGpus, standingOf } from '../place/node-standing.ts';
+import { findGpu, isGpu, lacksGpus, readinessOf } from '../place/node-readiness.ts';
 import { selectLeavers, type Unneeded } from './select-leavers.ts';
 import { compareNames } from '../../scale/failure-domains.ts';
 
@@ -138,7 +138,7 @@ function findEarlyStay(
   if (scaleDownDisabled === true) return { code: 'ScaleDownDisabled' };
   if (scaleDownDisabled !== undefined) return { code: 'ScaleDownUnreadable', value: scaleDownDisabled };
   if (node.holds !== undefined) return { code: 'HoldsData', claims: node.holds };
-  if (standingOf(node, input) === 'starting') return { code: 'NotStarted' };
+  if (readinessOf(node, input) === 'starting') return { code: 'NotStarted' };
   if (group.target <= group.minSize) return { code: 'MinSize', min: group.minSize };
   const remembered = memory.unremovable[node.name];
   if (remembered !== undefined && remembered.until > now) return remembered.stay;

@@ -3,7 +3,7 @@ import type { Resources } from '../pod-class.ts';
 import type { Expander } from '../../../api/autoscaler.ts';
 import { matchesGoPattern } from '../../../api/validation/go-patterns.ts';
 import type { AutoscalerSettings } from '../settings.ts';
-import { findGpu } from '../place/node-standing.ts';
+import { findGpu } from '../place/node-readiness.ts';
 
 /** A scale-up option with only the fields that the expanders need to score it. */
 export type Candidate = {

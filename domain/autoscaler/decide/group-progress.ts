@@ -1,7 +1,7 @@
 import type { GiveUp } from '../decision.ts';
 import type { AutoscalerInput, NodeGroup } from '../input.ts';
 import type { BackOff } from '../memory.ts';
-import { standingOf } from '../place/node-standing.ts';
+import { readinessOf } from '../place/node-readiness.ts';
 
 /** How far a node group is from its requested size. */
 export type GroupProgress = {
@@ -18,7 +18,7 @@ export function progressOf(group: NodeGroup, input: AutoscalerInput): GroupProgr
   const { maxNodeProvisionTime = settings.maxNodeProvisionTime } = group.options;
   const isLate = (since: number) => now - since >= maxNodeProvisionTime;
   const own = nodes.filter((node) => node.group === group.name && node.deleting !== true);
-  const starting = own.filter((node) => standingOf(node, input) === 'starting').length;
+  const starting = own.filter((node) => readinessOf(node, input) === 'starting').length;
   const requestedAt = memory.requests[group.name]?.at;
   // For Machines that do not exist yet, the provisioning timeout runs from the time of the scale-up request.
   const toBeMade = requestedAt === undefined ? 0 : Math.max(0, group.target - own.length - group.unregistered.length);

@@ -3,7 +3,7 @@ import { progressOf, type GroupProgress } from './group-progress.ts';
 import type { AutoscalerInput, NodeGroup } from '../input.ts';
 import type { NodeTemplate } from '../memory.ts';
 import { exampleOf, rememberNode, templateOf, type KnownTemplate } from '../place/node-template.ts';
-import { lacksDevice } from '../place/node-standing.ts';
+import { lacksDevice } from '../place/node-readiness.ts';
 import type { PlacedPods } from '../place/placed-pods.ts';
 import { compareNames } from '../../scale/failure-domains.ts';
 

@@ -3,7 +3,7 @@ import type { AutoscalerInput, PodRow } from '../input.ts';
 import type { PlacedPods } from '../place/placed-pods.ts';
 import { isMovable, isOfDaemonSet } from '../pod-class.ts';
 import type { NoScaleUp } from '../refusal.ts';
-import { isGpu } from '../place/node-standing.ts';
+import { isGpu } from '../place/node-readiness.ts';
 
 /** Pending Pods with equal scheduling needs. `oldest`: creation time of the oldest; `first`: the alphabetically first Pod name. */
 export type PendingClass = { readonly index: number; readonly pods: number; readonly oldest: number; readonly first: string };

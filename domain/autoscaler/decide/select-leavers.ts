@@ -3,7 +3,7 @@ import type { Leaver } from './empty-node.ts';
 import type { GroupView } from './group-views.ts';
 import type { AutoscalerInput, NodeFacts, PodRow } from '../input.ts';
 import { sizeOf, totalsOf } from './limits.ts';
-import { lacksGpus, standingOf } from '../place/node-standing.ts';
+import { lacksGpus, readinessOf } from '../place/node-readiness.ts';
 import type { PlacedPods } from '../place/placed-pods.ts';
 import { isMovable } from '../pod-class.ts';
 import type { Stay } from '../refusal.ts';
@@ -76,7 +76,7 @@ function findWait(input: AutoscalerInput, { node, view, since }: Unneeded, isGro
     { after: 'scale-down', until: last(memory.lastScaleDown) + settings.scaleDownDelayAfterDelete },
     { after: 'failed scale-down', until: last(memory.lastScaleDownFailure) + settings.scaleDownDelayAfterFailure },
   ] as const;
-  const isUnready = standingOf(node, input) === 'unready' || lacksGpus(node, input);
+  const isUnready = readinessOf(node, input) === 'unready' || lacksGpus(node, input);
   const until = since + (isUnready ? options.scaleDownUnreadyTime : options.scaleDownUnneededTime);
   if (until > now) return { code: 'Unneeded', until };
   const delay = delays.find((each) => each.until > now) ?? (isGrowing ? delays[0] : undefined);

@@ -3,7 +3,7 @@ import type { Taint } from '../../../api/taint.ts';
 import type { AutoscalerInput, NodeFacts, NodeGroup } from '../input.ts';
 import type { NodeTemplate } from '../memory.ts';
 import { isOfDaemonSet, type Labels, type PodClass, type Resources } from '../pod-class.ts';
-import { lacksDevice, standingOf } from './node-standing.ts';
+import { lacksDevice, readinessOf } from './node-readiness.ts';
 import { refuseNodeAffinity } from './predicates/node-affinity.ts';
 import { refuseTaints } from './predicates/taints.ts';
 import type { AutoscalerSettings } from '../settings.ts';
@@ -61,7 +61,7 @@ export function exampleOf({ name, capacity }: NodeGroup, input: AutoscalerInput)
   const { nodes, now, memory } = input;
   const staying = nodes.filter(({ group, cordoned, deleting }) => group === name && cordoned !== true && deleting !== true);
   const settled = staying.filter(
-    (node) => node.readySince !== undefined && node.readySince <= now - settledAfter && standingOf(node, input) !== 'starting',
+    (node) => node.readySince !== undefined && node.readySince <= now - settledAfter && readinessOf(node, input) !== 'starting',
   );
   const complete = settled.filter((node) => !lacksDevice(node, input));
   const isKnown = settled.length > 0 || capacity !== undefined || memory.templates[name] !== undefined;

@@ -4,7 +4,7 @@ import type { AutoscalerInput, PodRow } from '../input.ts';
 import { makeShapes } from './make-shapes.ts';
 import type { NodeTemplate } from '../memory.ts';
 import type { KnownTemplate } from './node-template.ts';
-import { standingOf } from './node-standing.ts';
+import { readinessOf } from './node-readiness.ts';
 import { CLUSTER, HOSTNAME, NodeKinds, type NodeLike } from './node-kinds.ts';
 import type { PlacedPods } from './placed-pods.ts';
 import type { PodClass } from '../pod-class.ts';
@@ -94,7 +94,7 @@ export class Snapshot {
     for (const [index, node] of [...input.nodes.entries()].sort(([, a], [, b]) => compareNames(a, b))) {
       const slot = this.slots[index];
       if (slot === undefined) continue;
-      slot.isOpen = node.cordoned !== true && node.deleting !== true && standingOf(node, input) === 'ready';
+      slot.isOpen = node.cordoned !== true && node.deleting !== true && readinessOf(node, input) === 'ready';
       this.#pools.set(slot, this.addSlot(this.pools, slot));
     }
     this.knowDomains(this.pools);

@@ -43,7 +43,7 @@ export function groupsOfCluster(state: ClusterState, installation: Installation 
   return {
     nodeGroups: read.flatMap(({ deployment, group }) => {
       if (group === undefined) return [];
-      const whole = { ...standingOf(state, deployment, installation), ...group };
+      const whole = { ...groupFactsOf(state, deployment, installation), ...group };
       return [{ ...whole, reserved: reservedBy(deployment, sizeOf(whole)) }];
     }),
     warnings: read.flatMap(({ deployment, group, problems, notes }) => [
@@ -56,7 +56,7 @@ export function groupsOfCluster(state: ClusterState, installation: Installation 
   };
 }
 
-function standingOf(
+function groupFactsOf(
   state: ClusterState,
   deployment: DesiredMachineDeployment,
   { hosts = [], pools = [], architecture }: Installation,

@@ -47,7 +47,7 @@ describe('a machine that stops responding', () => {
     await machine.container.pause();
     try {
       await expect(running).rejects.toThrow(SshTimeoutError);
-      await expect(running).rejects.toMatchObject({ outcome: 'unknown', retryable: true });
+      await expect(running).rejects.toMatchObject({ outcome: 'unknown', isFinal: false });
       await expect(run('true')).rejects.toThrow(SshTimeoutError);
     } finally {
       await machine.container.unpause();

@@ -82,7 +82,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     await attempt({ script: 'exit 1', generation: 3002 });
     const late = attempt({ script: counting('true'), generation: 3001 });
     await expect(late).rejects.toThrow(FencedAttemptError);
-    await expect(late).rejects.toMatchObject({ recorded: 3002, generation: 3001, retryable: false });
+    await expect(late).rejects.toMatchObject({ recorded: 3002, generation: 3001, isFinal: true });
     expect(await executions()).toBe(0);
   });
 
@@ -102,7 +102,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     await running(1001);
     await machine.look('pkill -KILL -f "sshd: [r]oot@notty"');
     await expect(lost).rejects.toThrow(SshConnectionLostError);
-    await expect(lost).rejects.toMatchObject({ outcome: 'unknown', retryable: true });
+    await expect(lost).rejects.toMatchObject({ outcome: 'unknown', isFinal: false });
     const lines: string[] = [];
     const result = await attempt({ script, generation: 1002, lines });
     expect(result).toEqual({ exitCode: 0, stdout: 'line 1\nline 2\nline 3\nline 4\n', stderr: '' });

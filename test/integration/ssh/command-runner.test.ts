@@ -119,7 +119,7 @@ describe('running a command over SSH', () => {
     await runner.run(server.target, 'true', options());
     const running = runner.run(server.target, `echo $$ >${path}; sleep 60`, options({ timeoutMs: 1000 }));
     await expect(running).rejects.toThrow(SshTimeoutError);
-    await expect(running).rejects.toMatchObject({ outcome: 'unknown', retryable: true });
+    await expect(running).rejects.toMatchObject({ outcome: 'unknown', isFinal: false });
     const pid = Number(await readFile(path, 'utf8'));
     await eventually(() => expect(() => process.kill(pid, 0)).toThrow('ESRCH'));
   });
@@ -153,7 +153,7 @@ describe('the SSH connection', () => {
     runner = makeRunner({ hostKey: createKeyPair() });
     const failure = await runner.run(server.target, 'true', options()).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(HostKeyChangedError);
-    expect(failure).toMatchObject({ name: 'HostKeyChangedError', retryable: false, outcome: 'unchanged', machine: 'demo-cp-x2f9' });
+    expect(failure).toMatchObject({ name: 'HostKeyChangedError', isFinal: true, outcome: 'unchanged', machine: 'demo-cp-x2f9' });
     expect(String(failure)).toMatch(/expected SHA256:\S{43}, got SHA256:\S{43}/);
     expect(warn).toHaveBeenCalledOnce();
     expect(warn.mock.calls[0]?.[0]).toMatchObject({ event: 'host-key-changed', machine: 'demo-cp-x2f9' });
@@ -228,7 +228,7 @@ describe('the SSH connection', () => {
     await eventually(() => access(`${folder}/started`));
     server.dropConnections();
     await expect(running).rejects.toThrow(SshConnectionLostError);
-    await expect(running).rejects.toMatchObject({ outcome: 'unknown', retryable: true });
+    await expect(running).rejects.toMatchObject({ outcome: 'unknown', isFinal: false });
     await expect(runner.run(server.target, 'echo again', options())).resolves.toMatchObject({ stdout: 'again\n' });
     expect(server.accepted()).toBe(2);
   });

@@ -32,7 +32,7 @@ describe('a durable (reconnectable) command on a broken Machine', () => {
     const first = attempt(1001);
     await expect(first).rejects.toThrow(DurableCommandRefusedError);
     await expect(first).rejects.toThrow('Failed to connect to bus');
-    await expect(first).rejects.toMatchObject({ outcome: 'unknown', retryable: true });
+    await expect(first).rejects.toMatchObject({ outcome: 'unknown', isFinal: false });
     await expect(attempt(1002)).rejects.toThrow(DurableCommandRefusedError);
     expect(await readFile(state('1002/script'), 'utf8')).toBe('true\n');
     await expect(attempt(1001)).rejects.toThrow(FencedAttemptError);

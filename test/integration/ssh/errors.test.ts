@@ -31,7 +31,7 @@ describe('SSH errors', () => {
     (name, error, retryable, outcome) => {
       expect(error).toBeInstanceOf(errors.SshError);
       expect(error.constructor.name).toBe(name);
-      expect(error).toMatchObject({ retryable, outcome, machine: 'demo-cp-x2f9', endpoint: '127.0.0.1:36001' });
+      expect(error).toMatchObject({ isFinal: !retryable, outcome, machine: 'demo-cp-x2f9', endpoint: '127.0.0.1:36001' });
       expect(error.message).toMatch(/^Machine demo-cp-x2f9 \(SSH 127\.0\.0\.1:36001\): .+\.$/s);
       expect(`${error.message} ${error.stack}`).not.toContain(token);
     },

@@ -97,7 +97,7 @@ describe('writing files to a Machine over SSH', () => {
     const files = ['a', 'folder', 'c'].map((name) => ({ path: join(folder, name), content: 'canary', mode: '0600' }));
     const failure = await write(...files).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(WriteFilesError);
-    expect(failure).toMatchObject({ path: join(folder, 'folder'), retryable: true });
+    expect(failure).toMatchObject({ path: join(folder, 'folder'), isFinal: false });
     expect(String(failure)).toContain('it is a folder. 0 of the files were written');
     expect(String(failure)).not.toContain('canary');
     expect(await readdir(folder)).toEqual(['folder']);

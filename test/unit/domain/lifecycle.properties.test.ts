@@ -59,7 +59,7 @@ const ofEachPass: Readonly<Record<string, (passed: Passed, before: ClusterState)
     (!running(state).some(({ kind }) => kind === 'DeleteCluster') || running(state).length === 1),
   'an unfinished operation with no step to run is Blocked': ({ plan, state }, before) => {
     const operation = currentOperation(state);
-    const rests = state.version === before.version && plan.start.length === 0 && running(state).length === 0;
+    const rests = state === before && plan.start.length === 0 && running(state).length === 0;
     return !rests || operation === undefined || !isOpen(operation) || operation.phase === 'Blocked';
   },
   'an operation is Succeeded only if every Node has been Ready, or the cluster is deleted': ({ state }) => {
@@ -73,8 +73,8 @@ const ofEachPass: Readonly<Record<string, (passed: Passed, before: ClusterState)
 /** Invariants checked after every change of the cluster's state. */
 const ofEachChange: Readonly<Record<string, (after: ClusterState, before: ClusterState) => boolean>> = {
   'phases of Machines never move back': (after, before) => before.machines.every(({ name }) => rank(after, name) >= rank(before, name)),
-  "the version of the cluster's state grows with each change": (after, before) =>
-    after.version === before.version ? JSON.stringify(after) === JSON.stringify(before) : after.version > before.version,
+  'a change without news returns the same state, so that the loop comes to rest': (after, before) =>
+    after === before || JSON.stringify(after) !== JSON.stringify(before),
   'only the newest operation can be unfinished': (after) => !after.operations.slice(0, -1).some(isOpen),
   'the record of an ended operation never changes, except to name the operation that supersedes it': (after, before) =>
     before.operations.every((operation) => {

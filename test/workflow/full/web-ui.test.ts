@@ -25,7 +25,7 @@ beforeAll(async () => {
   working = withWorkers(env(), world, () => over.promise);
   world.failing.set('runKubeadm', ({ machine }) =>
     machine?.startsWith('stuck-') === true
-      ? ApplicationFailure.create({ type: 'KubeadmFailedError', message: complaint, details: [{ attempt: 1 }] })
+      ? ApplicationFailure.create({ nonRetryable: true, type: 'KubeadmFailedError', message: complaint, details: [{ attempt: 1 }] })
       : undefined,
   );
   await apply(desiredCluster('demo', 1, 1));

@@ -9,7 +9,6 @@ import { Worker } from 'node:worker_threads';
 import { WorkflowNotFoundError, type WorkflowHandle } from '@temporalio/client';
 import { expect, inject } from 'vitest';
 import { exitCodeOf } from '../../../cli/exit-codes.ts';
-import { withoutCallStacks } from '../../../cli/local/worker.ts';
 import { productRoot } from '../../../client/local/own-program.ts';
 import { prepareNamespace } from '../../../client/temporal/prepare-namespace.ts';
 import { closeSession, openSession } from '../../../client/temporal/session.ts';
@@ -252,10 +251,14 @@ async function replace(names: readonly string[], { from, to }: { readonly from: 
 async function startWorker(root: string, env: { readonly SLIPWAY_HOME: string }): Promise<ChildProcess> {
   const path = join(env.SLIPWAY_HOME, 'worker.log');
   await using log = await open(path, 'a');
-  const worker = spawn(process.execPath, [...withoutCallStacks, join(root, 'test/workflow/stories/worker-program.ts')], {
-    env,
-    stdio: ['pipe', 'pipe', log.fd],
-  });
+  const worker = spawn(
+    process.execPath,
+    ['--import', join(root, 'test/workflow/stories/no-call-stacks.mjs'), join(root, 'test/workflow/stories/worker-program.ts')],
+    {
+      env,
+      stdio: ['pipe', 'pipe', log.fd],
+    },
+  );
   // A killed worker cannot be asked for a health check. Its successor checks all clusters.
   worker.stdin?.on('error', () => undefined);
   await Promise.race([once(worker.stdout ?? worker, 'data'), once(worker, 'exit')]);

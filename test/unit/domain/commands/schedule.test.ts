@@ -71,7 +71,7 @@ describe('a backup schedule that is set by a CLI command, not by the manifest', 
     expect(wantedSchedule(commanded)).toEqual({ schedule: kept.schedule, source: 'command', actor: 'ada@laptop' });
     expect(wantedSchedule(inManifest(commanded, '7 * * * *'))).toMatchObject({ source: 'manifest', schedule: { cron: '7 * * * *' } });
     const state = accepted(decide(plain, { kind: 'set', schedule: kept.schedule }));
-    expect(state.version).toBe(plain.version + 1);
+    expect(state).not.toBe(plain);
     expect(userSettingsOf(standingOf(state))).toEqual({ backupSchedule: kept });
     expect(accepted(decide(state, { kind: 'remove' }, 2))).not.toHaveProperty('backupSchedule');
     expect(recovering(state).backupSchedule).toEqual(kept);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { decideDrain, decidePod, type PodDecision } from '../../../../domain/drain/decide-drain.ts';
 import type { DrainPod, EvictionAnswer } from '../../../../domain/drain/drain-pod.ts';
-import { judgeNode } from '../../../../domain/drain/node-standing.ts';
+import { judgeNode } from '../../../../domain/drain/node-reachability.ts';
 
 const web: DrainPod = {
   namespace: 'shop',
@@ -37,7 +37,8 @@ describe('what a drain does with a Pod', () => {
     ],
   ];
   test.each(rows)('in a drain, %s', (_name, subject, actions) => {
-    for (const standing of ['answers', 'silent', 'lost'] as const) expect(decidePod(subject, standing).action).toBe(actions[standing]);
+    for (const reachability of ['answers', 'silent', 'lost'] as const)
+      expect(decidePod(subject, reachability).action).toBe(actions[reachability]);
   });
 
   test('the decision to evict a Pod warns if its emptyDir data is lost or no controller recreates it', () => {
@@ -77,8 +78,8 @@ describe("whether a drain can rely on a Node's kubelet to terminate Pods", () =>
     ['counts as lost after five minutes without a report', 'Unknown', 'running', 5, 'lost'],
     ['counts as lost at once if its Machine is switched off', 'Unknown', 'stopped', 0, 'lost'],
     ['counts as lost at once if its Machine is gone', 'Unknown', 'absent', 0, 'lost'],
-  ] as const)('in a drain, the Node %s', (_name, ready, machine, after, standing) => {
-    expect(judgeNode({ node: { ready, readySince: since }, machine, now: since + after * minutes })).toBe(standing);
+  ] as const)('in a drain, the Node %s', (_name, ready, machine, after, reachability) => {
+    expect(judgeNode({ node: { ready, readySince: since }, machine, now: since + after * minutes })).toBe(reachability);
   });
 
   test('a running Machine that never had a Node counts as responsive', () => {

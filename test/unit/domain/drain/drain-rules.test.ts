@@ -3,7 +3,7 @@ import type { DrainRule } from '../../../../api/drain-rule.ts';
 import { decideDrain, decidePods } from '../../../../domain/drain/decide-drain.ts';
 import type { DrainPod } from '../../../../domain/drain/drain-pod.ts';
 import { drainRulesOf } from '../../../../domain/drain/drain-rules.ts';
-import type { NodeStanding } from '../../../../domain/drain/node-standing.ts';
+import type { NodeReachability } from '../../../../domain/drain/node-reachability.ts';
 import { clusterOf } from '../../api/support/parse-good.ts';
 import { set } from '../../api/support/small-manifest.ts';
 
@@ -29,7 +29,7 @@ const ordered = (app: string, order: number): DrainRule => ({
 const skipping = (...pods: NonNullable<DrainRule['pods']>): DrainRule => ({ name: 'some', behavior: 'Skip', pods });
 
 const namespaces = new Map([['shop', { team: 'sales' }]]);
-const actions = (pods: readonly DrainPod[], rules: readonly DrainRule[], node: NodeStanding = 'answers') =>
+const actions = (pods: readonly DrainPod[], rules: readonly DrainRule[], node: NodeReachability = 'answers') =>
   decidePods(pods, node, { rules, namespaces }).map(({ action }) => action);
 
 describe('labels and MachineDrainRules in a drain', () => {

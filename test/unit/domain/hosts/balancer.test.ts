@@ -5,8 +5,8 @@ import {
   explainBalancerStatus,
   mergeBackends,
   parseBalancerLook,
-  parseStanding,
-  type Standing,
+  parseBalancerState,
+  type BalancerState,
 } from '../../../../domain/hosts/balancer-state.ts';
 import { balancerPaths } from '../../../../domain/hosts/balancer-units.ts';
 import { renderKeepalivedConfig } from '../../../../domain/hosts/keepalived-config.ts';
@@ -20,7 +20,7 @@ const request = {
   hosts: ['10.0.0.11', '10.0.0.12', '10.0.0.13'],
   interface: 'eth0',
 };
-const standing = (host: string, ...said: readonly string[]): Standing => parseStanding(host, `${said.join('\n')}\n`);
+const standing = (host: string, ...said: readonly string[]): BalancerState => parseBalancerState(host, `${said.join('\n')}\n`);
 const backend = (last: number, state: 'up' | 'down' = 'up') => ({ name: `cp-${last}`, address: `10.0.0.${last}`, port: 6443, state });
 
 describe('configuration files of a load balancer host', () => {
@@ -118,7 +118,7 @@ describe('a host chosen for the load balancer', () => {
 describe('whether a load balancer on SSH hosts works', () => {
   const all = ['running', 'holds', 'reaches'];
 
-  test.each<[string, readonly Standing[], string | undefined]>([
+  test.each<[string, readonly BalancerState[], string | undefined]>([
     [
       'it does if one host has the virtual address and all hosts reach it',
       [standing('lb-1', 'running', 'reaches'), standing('lb-2', ...all)],
@@ -139,8 +139,8 @@ describe('whether a load balancer on SSH hosts works', () => {
       [standing('lb-1', 'running'), standing('lb-2', ...all)],
       'lb-1 cannot connect to 10.0.0.100:443. Open TCP port 443 there',
     ],
-  ])('Slipway checks that a load balancer on SSH hosts works: %s', (_, standings, expected) => {
-    expect(explainBalancerStatus(standings, { address: '10.0.0.100', port: 443 })).toBe(expected);
+  ])('Slipway checks that a load balancer on SSH hosts works: %s', (_, balancers, expected) => {
+    expect(explainBalancerStatus(balancers, { address: '10.0.0.100', port: 443 })).toBe(expected);
   });
 });
 

@@ -37,7 +37,6 @@ describe('an accepted recovery from a backup', () => {
     const state = recovering(before, { desired: desired(1, 4) });
     expect(state.desired).toEqual(desired(1, 4));
     expect(state.revision).toBe(before.revision + 1);
-    expect(state.version).toBeGreaterThan(before.version);
     expect(state.addonsReady).toBe(true);
     expect(currentOperation(state)).toMatchObject({
       verb: 'recover',

@@ -78,7 +78,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
   test('an adopted cluster keeps UID, host, revision and creation time of its stored record', () => {
     const state = adopt(adoptable(whole));
     expect(state).toMatchObject({ identity: { uid: 'uid-demo' }, host: 'local', revision: 4, createdAt: now, phase: 'Provisioning' });
-    expect(state.version).toBeGreaterThan(57);
+    expect(state.version).toBe(57);
   });
 
   test('a paused cluster is still paused after its adoption, and starts no step', () => {

@@ -59,7 +59,7 @@ function settle(world: World): World {
   const followed = plan.action === 'start' ? followNewest(before.state, plan.start) : undefined;
   if (followed?.action === 'stop') throw new Error(followed.reasons.join('; '));
   const next = followed === undefined ? after : { ...after, state: keepAgreed(after.state, followed.state) };
-  return after.state.version === world.state.version ? after : settle(next);
+  return after.state === world.state ? after : settle(next);
 }
 
 /** Copies each operation's user-confirmed upgrade plan from the second cluster state into the first. */

@@ -11,7 +11,7 @@ test('the lack of a spare host wakes the workflow once, because nothing else wou
   const state = acceptedCluster();
   const surge = [{ role: 'control-plane', owner: state.desired.controlPlane.name, count: 1, reasons: [] }] as const;
   const noted = noteNoSpareHost(state, surge);
-  expect(noted.version).toBe(state.version + 1);
+  expect(noted).not.toBe(state);
   expect(noteNoSpareHost(noted, surge)).toBe(noted);
 });
 

@@ -85,7 +85,7 @@ describe('health reports stored by a cluster', () => {
 
   test('the cluster stores a fault with the time of its first report, and shows a notice', () => {
     const told = recordHealth(state, lost, 1_000);
-    expect(told.version).toBe(state.version + 1);
+    expect(told).not.toBe(state);
     expect(recordHealth(told, lost, 9_000)).toBe(told);
     const more = recordHealth(told, report({ ...lost, lost: [...lost.lost, { name: b, state: 'absent' }] }), 9_000);
     expect(more.health).toMatchObject({

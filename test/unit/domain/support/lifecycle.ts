@@ -44,7 +44,7 @@ export function settle(before: ClusterState, now: number, { onPass, onChange }: 
     const passed = pass(state, now);
     onPass?.(passed, state);
     onChange?.(passed.state, state);
-    if (passed.state.version === state.version) return passed.state;
+    if (passed.state === state) return passed.state;
     ({ state } = passed);
   }
   throw new Error(`the plan never runs to rest: ${JSON.stringify(planSteps(state))}`);

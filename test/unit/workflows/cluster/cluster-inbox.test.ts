@@ -64,14 +64,12 @@ test("a cluster's workflow handles queued messages one by one, and passes the re
   });
   const inbox = new ClusterInbox({ name: 'demo', state });
   for (const { id, generation } of state.steps) inbox.signals.report({ stepId: id, generation, outcome: { kind: 'done' }, phases: [] });
-  expect([phases(inbox.current()), phases(inbox.signals.informed())]).toEqual([
-    ['Provisioning', 'Provisioning'],
-    ['Provisioned', 'Provisioned'],
-  ]);
+  expect(phases(inbox.current())).toEqual(['Provisioning', 'Provisioning']);
   inbox.signals.takeNext({ isChanged: false });
   expect(phases(inbox.current())).toEqual(['Provisioned', 'Provisioning']);
-  inbox.signals.takeNext({ isChanged: false });
-  expect([phases(inbox.current()), inbox.signals.isWaiting()]).toEqual([['Provisioned', 'Provisioned'], false]);
+  inbox.signals.takeAll();
+  expect([phases(inbox.current()), inbox.current().version]).toEqual([['Provisioned', 'Provisioned'], state.version + 2]);
+  expect(inbox.signals.isWaiting()).toBe(false);
 });
 
 test('a signal waits until the state has settled, but not for ever', () => {

@@ -122,10 +122,10 @@ export function passTime(world: FailingWorld, ms: number, check: Check): Failing
   const end = world.now + ms;
   let current = look(world, check);
   while (current.now < end) {
-    const { version } = current.state;
+    const { state: last } = current;
     current = look({ ...current, now: Math.min(end, nextEvent(current), current.now + lookMs) }, check);
     // If the cluster's state has not changed, the simulated clock skips ahead until a fault or step ends or a timer fires.
-    if (current.state.version === version) {
+    if (current.state === last) {
       const { state: settled, now: at } = current;
       const times = [nextEvent(current), nextRemediation(settled, at) ?? end, nextNotice(settled, at) ?? end, at + 6 * 60 * minute];
       const next = Math.min(...times);
@@ -206,7 +206,7 @@ function tell(world: FailingWorld): FailingWorld {
 function settle(world: FailingWorld, check: Check): FailingWorld {
   let current = world;
   for (let count = 0; count < 30; count += 1) {
-    const { version } = current.state;
+    const { state: last } = current;
     const named = withNames({ ...current, state: correctDrift(beginRemediations(current.state, current.now), current.now) });
     const plan = planSteps(named.state, factsOf(named));
     const surged = plan.surge === undefined ? named : withNames(named, plan.surge);
@@ -216,7 +216,7 @@ function settle(world: FailingWorld, check: Check): FailingWorld {
       ...started,
       state: concluded,
     });
-    if (current.state.version === version) return current;
+    if (current.state === last) return current;
   }
   throw new Error(`the plan never runs to rest: ${JSON.stringify(planSteps(current.state, factsOf(current)))}`);
 }

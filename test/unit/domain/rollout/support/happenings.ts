@@ -3,7 +3,7 @@ import type { ApprovalGate } from '../../../../../api/approval-gates.ts';
 import { applyReport } from '../../../../../domain/progress/apply-report.ts';
 import { recordStarted } from '../../../../../domain/progress/record-started.ts';
 import { stepsToStop } from '../../../../../domain/progress/steps-to-stop.ts';
-import { bump, withOperation } from '../../../../../domain/state/update-state.ts';
+import { withOperation } from '../../../../../domain/state/update-state.ts';
 import { changeDesired } from '../../../../../domain/commands/change-cluster.ts';
 import type { ClusterState } from '../../../../../domain/state/cluster-state.ts';
 import { concludeOperations } from '../../../../../domain/plan/conclude-operation.ts';
@@ -66,7 +66,7 @@ export function settle(world: World, onLook: (done: Look) => void = () => undefi
   for (let count = 0; count < 30; count += 1) {
     const done = look(current);
     onLook(done);
-    if (done.after.state.version === current.state.version) return done.after;
+    if (done.after.state === current.state) return done.after;
     current = done.after;
   }
   throw new Error(`the plan never runs to rest: ${JSON.stringify(planSteps(current.state, factsOf(current)))}`);
@@ -114,7 +114,7 @@ export function happen(world: World, happening: Happening): World {
     }
     case 'approve': {
       const approval = { gate: happening.gate, rollout: rolloutId(state.desired), actor, at: now, reason: 'looked at it' };
-      const approved = bump({ ...state, rollouts: { ...state.rollouts, approvals: [...(state.rollouts?.approvals ?? []), approval] } });
+      const approved = { ...state, rollouts: { ...state.rollouts, approvals: [...(state.rollouts?.approvals ?? []), approval] } };
       return { ...world, state: goOn(approved, { ...who, changes: ['it goes on'], now }) };
     }
     case 'cancel':

@@ -54,9 +54,9 @@ const devicesByGroup = once((nodes: readonly NodeFacts[]) => {
 });
 
 /** Readiness of a Node. `starting`: it has registered, but still counts as a Node that is being created. */
-export type Standing = 'ready' | 'starting' | 'unready';
+export type Readiness = 'ready' | 'starting' | 'unready';
 
-export function standingOf(node: NodeFacts, input: AutoscalerInput): Standing {
+export function readinessOf(node: NodeFacts, input: AutoscalerInput): Readiness {
   const { now, settings, nodeGroups } = input;
   const isStarting = node.taints.some(
     ({ key }) => /^(?:startup|ignore)-taint\.cluster-autoscaler\.kubernetes\.io\//.test(key) || settings.startupTaint.includes(key),
@@ -71,7 +71,7 @@ export function standingOf(node: NodeFacts, input: AutoscalerInput): Standing {
 /** Returns a reason to stop autoscaling if too many Nodes are unready, because then the network has probably failed, not the Nodes. */
 export function findOutage(input: AutoscalerInput): Stop | undefined {
   const { settings, nodes } = input;
-  const unready = nodes.filter((node) => standingOf(node, input) === 'unready').length;
+  const unready = nodes.filter((node) => readinessOf(node, input) === 'unready').length;
   const isOutage = unready > settings.okTotalUnreadyCount && unready > (nodes.length * settings.maxTotalUnreadyPercentage) / 100;
   return isOutage ? { code: 'NodesUnready', unready, nodes: nodes.length } : undefined;
 }

@@ -6,7 +6,7 @@ import type { ObservedNode } from '../state/observation.ts';
  * silent   the kubelet does not report, but the Machine runs: its Pods may still serve
  * lost     the kubelet will not return to end the Node's Pods
  */
-export type NodeStanding = 'answers' | 'silent' | 'lost';
+export type NodeReachability = 'answers' | 'silent' | 'lost';
 
 /**
  * How long a Node's kubelet may stop reporting before the Node counts as lost. Kubernetes leaves Pods on such a Node for the same time
@@ -26,7 +26,7 @@ type Seen = {
  * Classifies a Node's kubelet as answering, silent or lost. Ready=Unknown alone does not mean lost, because a busy network or host can
  * delay the kubelet's reports by the 50 s that Kubernetes allows.
  */
-export function judgeNode({ node, machine, now }: Seen): NodeStanding {
+export function judgeNode({ node, machine, now }: Seen): NodeReachability {
   if (node?.ready !== 'Unknown') return 'answers';
   return machine === 'running' && now - node.readySince < patienceMs ? 'silent' : 'lost';
 }
