@@ -118,7 +118,7 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
     const keepsType = type === 'StoreUnavailableError' || (isFinal(error) && !this.#isOfStep());
     const needsRoom = isDiskFull(error) && !keepsType;
     // An activity without a limit of attempts must succeed some day, and so waits until a person has removed even a final error's cause.
-    const givesUp = isFinal(error) && !needsRoom && (this.#context.info.retryPolicy?.maximumAttempts ?? Infinity) < Infinity;
+    const givesUp = isFinal(error) && !needsRoom && (this.#context.info.retryPolicy?.maximumAttempts ?? 0) > 0;
     const failure = ApplicationFailure.create({
       type: needsRoom ? workerDiskFullError : type,
       message: scrub(error instanceof Error ? error.message : String(error)).slice(0, maxMessage),

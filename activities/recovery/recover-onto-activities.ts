@@ -141,8 +141,8 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
     // Only a worker on the provider host of the backed-up cluster can tell whether that cluster is still running.
     async checkSource({ from, id = '' }, { hasOthers, hostOf, runOn, runOnEmptiest }) {
       if (!(await hasOthers())) return runOn(undefined);
-      const host = await hostOf(from ?? (await deps.catalog.ownerOf(id, cancellationSignal())));
-      return (host === undefined ? undefined : await runOn(host).catch(ignoreAway)) ?? runOnEmptiest();
+      const place = await hostOf(from ?? (await deps.catalog.ownerOf(id, cancellationSignal())));
+      return (place === undefined ? undefined : await runOn(place).catch(ignoreAway)) ?? runOnEmptiest();
     },
   });
 }

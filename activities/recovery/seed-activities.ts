@@ -140,8 +140,8 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
   const toBackupsHost = async <Result>(request: Parameters<typeof activities.seedCluster>[0], router: Router<Result>): Promise<Result> => {
     if (!(await router.hasOthers())) return router.runOn(undefined);
     const read = async () => readBackup(await deps.catalog.open(request, await deps.keys.list(), cancellationSignal()));
-    const host = (await router.hostOf(request.name)) ?? (await read()).manifest.allocation.host;
-    return router.runOn((await router.hosts()).includes(host) ? host : undefined);
+    const place = (await router.hostOf(request.name)) ?? (await read()).manifest.allocation.host;
+    return router.runOn((await router.hosts()).includes(place) ? place : undefined);
   };
   return withRoutes(activities, { seedCluster: toBackupsHost, seedRunningCluster: toBackupsHost });
 }

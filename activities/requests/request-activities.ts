@@ -140,8 +140,9 @@ async function toAdmittingHost(
   const hosts = await router.hosts();
   if (wanted !== undefined && !hosts.includes(wanted)) throw refusedPlace(`there is no provider host ${wanted}, only ${hosts.join(', ')}`);
   if (isOverSsh(desired)) {
-    if (wanted !== undefined)
+    if (wanted !== undefined) {
       throw refusedPlace(`cluster ${desired.name} is reached over SSH, so it is not tied to one provider host; leave out --host`);
+    }
     // Checks that the other provider hosts have the Kubernetes software too, because any of them may install it on Machines over SSH.
     await Promise.all(
       hosts.filter((host) => host !== router.own).map((host) => router.ask(host, 'previewManifest', { desired }).catch(ignoreAway)),
@@ -151,8 +152,9 @@ async function toAdmittingHost(
   if (hosts.length === 1) return router.runOn(undefined);
   const present = await router.hostOf(desired.name);
   if (present === undefined) return { ...(await (wanted === undefined ? router.runOnEmptiest() : router.runOn(wanted))), isPlaced: true };
-  if (wanted !== undefined && wanted !== present)
+  if (wanted !== undefined && wanted !== present) {
     throw refusedPlace(`cluster ${desired.name} is on provider host ${present}, and cannot move to ${wanted}`);
+  }
   return router.runOn(present);
 }
 

@@ -91,9 +91,9 @@ export async function findClusters(
   const [found, [first]] = [pick(answers), unread];
   if (found.length === 0 && first !== undefined) throw first;
   for (const [index, answer] of answers.entries()) {
-    if (answer instanceof WorkerTooSlowError)
+    if (answer instanceof WorkerTooSlowError) {
       session.reporter.warning(`cluster ${entries[index]?.name} did not answer in time, and is left out`);
-    else if (answer instanceof CliError) session.reporter.warning(answer.facts.what);
+    } else if (answer instanceof CliError) session.reporter.warning(answer.facts.what);
   }
   return found;
 }

@@ -33,9 +33,8 @@ export const otherOperation: HoldRule = {
     const [patch, other] = [openPatch(state), beforePatch(state)];
     if (patch?.phase !== 'Running' || other === undefined || runningStepsOf(state, patch).length > 0) return [];
     const next = [`slipway cancel ${patch.id}   (patches no more hosts)`];
-    return [
-      { kind: 'HeldUp', subject: patch.id, what: `operation ${patch.id}`, reasons: [`operation ${other.id} has to end first`], next },
-    ];
+    const reasons = [`operation ${other.id} has to end first`];
+    return [{ kind: 'HeldUp', subject: patch.id, what: `operation ${patch.id}`, reasons, next }];
   },
 };
 
@@ -44,7 +43,7 @@ export const maintenance: HoldRule = {
   wait: (state, { operation, maintaining }) => (maintaining === operation?.id ? undefined : goesFirst(state, maintaining)),
 };
 
-function goesFirst({ identity }: ClusterState, id: string | undefined): Wait | undefined {
+export function goesFirst({ identity }: ClusterState, id: string | undefined): Wait | undefined {
   return id === undefined ? undefined : { subject: identity.name, reasons: [`${id} goes first`], cause: { type: 'operation', id } };
 }
 

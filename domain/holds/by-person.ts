@@ -23,7 +23,7 @@ export const clusterPause: HoldRule = {
   },
 };
 
-export const gate: HoldRule = {
+export const approvalGate: HoldRule = {
   wait(state, { owner, beginsMachine = false, isPastCanary = false }) {
     const name = owner?.role === 'control-plane' ? 'control-plane' : 'after-canary';
     const isReached = () => (name === 'control-plane' ? beginsMachine || outdatedControlPlanes(state).size > 0 : isPastCanary);
@@ -65,37 +65,24 @@ export const rolloutPause: HoldRule = {
     return owner && reason !== undefined ? { ...waitOf(owner, { type: 'pause' }, reason), person: true } : undefined;
   },
   explain: (state) =>
-    explainRecorded(
-      state,
-      'pause',
-      (_wait, owner) => pauseOf(state, owner) && { person: true, next: [`slipway rollout resume ${describeOwner(owner)}   (resumes it)`] },
-    ),
+    explainRecorded(state, 'pause', (_wait, owner) => {
+      return pauseOf(state, owner) && { person: true, next: [`slipway rollout resume ${describeOwner(owner)}   (resumes it)`] };
+    }),
 };
 
 export const cancel: HoldRule = {
   wait(state, { owner, purpose }) {
     const id = owner && cancelOf(state, owner, purpose === 'scale' ? 'surplus' : 'rollout')?.id;
-    return owner && id !== undefined
-      ? { ...waitOf(owner, { type: 'cancel' }, `operation ${id} stays cancelled`), person: true }
-      : undefined;
+    if (owner === undefined || id === undefined) return undefined;
+    return { ...waitOf(owner, { type: 'cancel' }, `operation ${id} stays cancelled`), person: true };
   },
   explain: ({ operations }, waysOut) =>
-    operations
-      .filter((operation) => operation.phase === 'Cancelled' && isUnfinished(operation))
-      .map((operation) => {
-        const { id, cancelled, endedAt } = operation;
-        const { actor = automatic, reason, at = endedAt } = cancelled ?? {};
-        const reasons = [
-          `${actor} cancelled it${reason === undefined ? '' : ` (${reason})`}; the specification still asks for the rest of the change`,
-        ];
-        return {
-          kind: 'Cancelled',
-          subject: id,
-          what: `operation ${id}`,
-          reasons,
-          person: true,
-          ...defined({ since: at }),
-          next: waysOut(operation),
-        };
-      }),
+    operations.flatMap((operation) => {
+      const { id, phase, cancelled, endedAt } = operation;
+      if (phase !== 'Cancelled' || !isUnfinished(operation)) return [];
+      const { actor = automatic, reason, at: since = endedAt } = cancelled ?? {};
+      const who = `${actor} cancelled it${reason === undefined ? '' : ` (${reason})`}`;
+      const [reasons, next] = [[`${who}; the specification still asks for the rest of the change`], waysOut(operation)];
+      return { kind: 'Cancelled', subject: id, what: `operation ${id}`, reasons, person: true, ...defined({ since }), next };
+    }),
 };

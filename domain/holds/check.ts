@@ -4,7 +4,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { type HoldRule, explainMachines, isBlank, waitOfMachine } from './hold.ts';
 import { type Machine, isStaying } from '../state/machine.ts';
-import { type Owner, ownerOf } from '../state/owner.ts';
+import { ownerOf } from '../state/owner.ts';
 import type { WantedStep } from '../state/plan-parts.ts';
 import { concerns } from '../state/wait.ts';
 import { condition } from '../state/conditions.ts';
@@ -20,35 +20,35 @@ import { writeSeconds } from '../../api/validation/durations.ts';
  * check cannot see the effect of a drain that has only begun. A Machine that a user or a remediation removes by name may be the reason why
  * a check fails, so it does not wait.
  */
-export const check: HoldRule = {
+export const clusterCheck: HoldRule = {
   wait(state, { step, disruption }) {
     if (state.desired.checks === undefined || step === undefined || disruption === undefined) return undefined;
-    const {
-      machine,
-      facts,
-      disrupted: [other],
-    } = disruption;
+    const { machine, facts, disrupted } = disruption;
     if (!isStaying(machine) || machine.upgrading !== undefined || isBlank(state, machine)) return undefined;
-    if (other !== undefined)
-      return { subject: machine.owner, role: machine.role, reasons: [`${other} goes first: ClusterChecks allow one Machine at a time`] };
-    const failing = isSkipped(state, step, machine) ? [] : failingChecks(state.desired, facts);
+    const [[other], { owner: subject, role }] = [disrupted, machine];
+    if (other !== undefined) return { subject, role, reasons: [`${other} goes first: ClusterChecks allow one Machine at a time`] };
+    const failing = isSkipped(state, step, machine)
+      ? []
+      : failingChecks(state.desired, facts).map((each) => ({ ...each, message: each.problems.join('; ') }));
     if (failing.length === 0) return undefined;
-    const reasons = failing.map(({ name, problems }) => `ClusterCheck ${name}: ${problems.join('; ')}`);
-    const checks = failing.map(({ name, problems }) =>
-      condition(checkType(name), 'False', { reason: 'NotPassed', message: problems.join('; ') }),
-    );
-    return {
-      ...waitOfMachine('check', machine, reasons),
-      checks,
-      ...withoutEmpty({ overdue: overdueChecks(state, ownerOf(machine), facts) }),
-    };
+    const { holdUps = [], watchedSince = 0 } = state;
+    const [recorded, now] = [
+      holdUps.filter((wait) => concerns(wait, ownerOf(machine))).flatMap(({ checks = [] }) => checks),
+      facts?.nodes.at ?? 0,
+    ];
+    const failsSince = (name: string) => Math.max(watchedSince, recorded.find(({ type }) => type === `ClusterCheck/${name}`)?.since ?? now);
+    const overdue = failing
+      .filter(({ name, timeoutMs }) => now - failsSince(name) >= timeoutMs)
+      .map(({ name, timeoutMs, message }) => `ClusterCheck ${name} has not passed within ${writeSeconds(timeoutMs / 1000)}: ${message}`);
+    const checks = failing.map(({ name, message }) => condition(`ClusterCheck/${name}`, 'False', { reason: 'NotPassed', message }));
+    const reasons = failing.map(({ name, message }) => `ClusterCheck ${name}: ${message}`);
+    return { ...waitOfMachine('check', machine, reasons), checks, ...withoutEmpty({ overdue }) };
   },
   // A check sends no notice, because its operation is Blocked after the time limit.
   explain: (state) =>
-    explainMachines(state, 'check', ({ operation, cancel }) => {
-      const skip =
-        operation === undefined ? [] : [`slipway resume operation ${operation.id} --skip   (continues without the ClusterChecks)`];
-      return operation?.skipsChecks ? undefined : { waitsFor: 'the checks to pass', next: [...cancel, ...skip] };
+    explainMachines(state, 'check', ({ running }) => {
+      const next = running === undefined ? [] : [`slipway resume operation ${running.id} --skip   (continues without the ClusterChecks)`];
+      return running?.skipsChecks ? undefined : { waitsFor: 'the checks to pass', next };
     }),
   predict({ desired, machines }, { steps, facts }) {
     const isChecked = steps.some(
@@ -80,27 +80,6 @@ export function failingChecks({ checks = [] }: DesiredCluster, facts: PlanFacts 
       problems: facts?.checks?.find(({ name }) => name === check.name)?.problems ?? ['it has not been run yet'],
     }))
     .filter(({ problems }) => problems.length > 0);
-}
-
-function checkType(name: string): string {
-  return `ClusterCheck/${name}`;
-}
-
-/** Returns a line for each check that has held the owner's next Machine for longer than its time limit. */
-function overdueChecks(
-  { desired, holdUps = [], watchedSince = 0 }: ClusterState,
-  owner: Owner,
-  facts: PlanFacts | undefined,
-): readonly string[] {
-  const recorded = holdUps.filter((wait) => concerns(wait, owner)).flatMap(({ checks = [] }) => checks);
-  const now = facts?.nodes.at ?? 0;
-  const failsSince = (name: string) => Math.max(watchedSince, recorded.find(({ type }) => type === checkType(name))?.since ?? now);
-  return failingChecks(desired, facts)
-    .filter(({ name, timeoutMs }) => now - failsSince(name) >= timeoutMs)
-    .map(
-      ({ name, timeoutMs, problems }) =>
-        `ClusterCheck ${name} has not passed within ${writeSeconds(timeoutMs / 1000)}: ${problems.join('; ')}`,
-    );
 }
 
 function selectsNothing(name: string, { checks = [] }: PlanFacts): boolean {

@@ -21,15 +21,15 @@ export const unread: HoldRule = {
 };
 
 /** Data that no person has given up is never deleted. */
-export const data: HoldRule = {
+export const dataOnMachine: HoldRule = {
   wait(state, { disruption }) {
     const decision = disruption && decideData(state, disruption);
     return decision?.action === 'wait' ? decision.wait : undefined;
   },
   explain: (state) =>
-    explainMachines(state, 'data', ({ machines, since, cancel }) => {
+    explainMachines(state, 'data', ({ machines, since }) => {
       const next = machines.map(({ name }) => `slipway delete machine ${name} --allow-data-loss   (deletes it with its data)`);
-      return { waitsFor: 'these claims to be moved or deleted', person: true, next: [...next, ...cancel], tellAt: since };
+      return { waitsFor: 'these claims to be moved or deleted', person: true, next, tellAt: since };
     }),
   predict(state, { leaving, facts }) {
     const removed = new Set(leaving.map(({ name }) => name));

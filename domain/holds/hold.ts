@@ -86,6 +86,8 @@ export function waitOf({ name: subject, role }: Owner, cause: WaitCause, reason:
   return { subject, role, cause, reasons: [reason] };
 }
 
+type Explanation = Partial<ExplainedWait> & Pick<ExplainedWait, 'next'>;
+
 /**
  * Explains the recorded waits that have this cause. `explain` returns undefined for one that a command has ended, because the record
  * changes only when the planner runs again.
@@ -93,7 +95,7 @@ export function waitOf({ name: subject, role }: Owner, cause: WaitCause, reason:
 export function explainRecorded(
   { holdUps = [], desired }: ClusterState,
   type: WaitCause['type'] | undefined,
-  explain: (wait: DatedWait, owner: Owner) => (Partial<ExplainedWait> & Pick<ExplainedWait, 'next'>) | undefined,
+  explain: (wait: DatedWait, owner: Owner) => Explanation | undefined,
 ): readonly ExplainedWait[] {
   return holdUps.flatMap((wait) => {
     const { subject: name, role = name === desired.controlPlane.name ? 'control-plane' : 'worker', cause, reasons, since } = wait;
@@ -112,24 +114,25 @@ export function isBlank(state: ClusterState, machine: Machine): boolean {
   return isUntouched(machine) && !isReused(state, machine.name);
 }
 
-/** Explains why Machines of an owner wait. `advise` gets the first three of them, and the Running operation. */
+type HeldMachines = { readonly machines: readonly Machine[]; readonly since: number; readonly running: Operation | undefined };
+
+/** Explains why Machines of an owner wait. `advise` gets the first three of them. The cancel of their operation is added to its advice. */
 export function explainMachines(
   state: ClusterState,
   type: 'data' | 'hook' | 'check',
-  advise: (held: {
-    readonly machines: readonly Machine[];
-    readonly since: number;
-    readonly operation?: Operation;
-    readonly cancel: readonly string[];
-  }) => ReturnType<Parameters<typeof explainRecorded>[2]>,
-): readonly ExplainedWait[] {
+  advise: (held: HeldMachines) => Explanation | undefined,
+) {
   return explainRecorded(state, type, (wait, owner) => {
     const [named, operation] = [heldMachines(wait).slice(0, 3), operationOfOwner(state, owner)];
-    const running =
-      operation?.phase === 'Running'
-        ? { operation, cancel: [`slipway cancel ${operation.id}   (removes no more Machines)`] }
-        : { cancel: [] };
-    const advice = advise({ machines: state.machines.filter(({ name }) => named.includes(name)), since: wait.since, ...running });
-    return advice && { ...defined({ cause: wait.cause }), ...advice };
+    const running = operation?.phase === 'Running' ? operation : undefined;
+    const advice = advise({ machines: state.machines.filter(({ name }) => named.includes(name)), since: wait.since, running });
+    const cancel = running === undefined ? [] : [`slipway cancel ${running.id}   (removes no more Machines)`];
+    return (
+      advice && {
+        ...defined({ cause: wait.cause }),
+        ...advice,
+        next: type === 'check' ? [...cancel, ...advice.next] : [...advice.next, ...cancel],
+      }
+    );
   });
 }

@@ -3,12 +3,12 @@ import type { ExplainedWait } from './explained-wait.ts';
 import type { Hold, Prediction, Preview, Work } from './hold.ts';
 import type { Wait } from '../state/wait.ts';
 import type { WantedStep } from '../state/plan-parts.ts';
-import { cancel, gate, clusterPause, rolloutPause } from './by-person.ts';
+import { cancel, approvalGate, clusterPause, rolloutPause } from './by-person.ts';
 import { maintenanceWindow } from './window.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { workOf, destroys, disturbsCluster } from '../steps/step-kinds.ts';
-import { check } from './check.ts';
-import { data, unread } from './data.ts';
+import { clusterCheck } from './check.ts';
+import { dataOnMachine, unread } from './data.ts';
 import { hook } from './hook.ts';
 import { otherOperation, otherStep, lostQuorum, maintenance, missingHost, failedRestart } from './by-operation.ts';
 import { blocked } from './blocked.ts';
@@ -30,7 +30,7 @@ const noRemoval = (step: WantedStep): boolean => !destroys(step, 'Machine');
  */
 const holds: Readonly<Record<string, Hold>> = {
   'cluster paused': { ...clusterPause, holds: [...changes, 'restart', 'power-on', 'maintenance'] },
-  gate: { ...gate, holds: ['rollout'], lets: newMachine },
+  gate: { ...approvalGate, holds: ['rollout'], lets: newMachine },
   'rollout paused': { ...rolloutPause, holds: ['rollout', 'image'], lets: newMachine },
   cancel: { ...cancel, holds: ['rollout', 'settings', 'scale'], lets: harmlessOrScale },
   window: { ...maintenanceWindow, holds: ['rollout', 'settings', 'image', 'maintenance'], lets: harmless },
@@ -41,29 +41,25 @@ const holds: Readonly<Record<string, Hold>> = {
   'maintenance step': { ...maintenance, holds: allButPowerOn },
   'step on the same Node': { ...otherStep, holds: allButPowerOn },
   'cluster not read yet': { ...unread, holds: [...changes, 'maintenance'] },
-  data: { ...data, holds: changes, lets: noRemoval },
+  data: { ...dataOnMachine, holds: changes, lets: noRemoval },
   hook: { ...hook, holds: changes, lets: noRemoval },
-  check: { ...check, holds: [...changes, 'maintenance'] },
+  check: { ...clusterCheck, holds: [...changes, 'maintenance'] },
   'another operation': { ...otherOperation, holds: [...allButPowerOn, 'power-on'] },
 };
 
 const rows = Object.values(holds);
 
+/** Yields the wait of each row that holds the work. */
+export function* findHolds(state: ClusterState, work: Work): Generator<Wait, undefined> {
+  for (const { holds: purposes, lets, wait } of rows) {
+    const found = purposes.includes(work.purpose) && !(work.step && lets?.(work.step)) ? wait(state, work) : undefined;
+    if (found !== undefined) yield found;
+  }
+}
+
 /** Returns the wait of the first row that holds the work. Undefined: it may start. */
 export function findHold(state: ClusterState, work: Work): Wait | undefined {
-  for (const row of rows) {
-    const wait = waitAt(row, state, work);
-    if (wait !== undefined) return wait;
-  }
-  return undefined;
-}
-
-export function findAllHolds(state: ClusterState, work: Work): readonly Wait[] {
-  return rows.flatMap((row) => waitAt(row, state, work) ?? []);
-}
-
-function waitAt({ holds: held, lets, wait }: Hold, state: ClusterState, work: Work): Wait | undefined {
-  return !held.includes(work.purpose) || (work.step !== undefined && lets?.(work.step) === true) ? undefined : wait(state, work);
+  return findHolds(state, work).next().value;
 }
 
 export function explainHolds(...seen: Parameters<NonNullable<Hold['explain']>>): readonly ExplainedWait[] {

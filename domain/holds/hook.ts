@@ -9,12 +9,12 @@ export const hook: HoldRule = {
     return machine && keys.length > 0 ? waitOfMachine('hook', machine, [`${machine.name} has the hook ${keys.join(', ')}`]) : undefined;
   },
   explain: (state) =>
-    explainMachines(state, 'hook', ({ machines, since, cancel }) => {
+    explainMachines(state, 'hook', ({ machines, since }) => {
       const next = machines.flatMap((machine) => {
         const keys = hooksOf(state, machine, nextHook(machine)).map((key) => `${key}-`);
         return keys.length === 0 ? [] : `slipway annotate machine/${machine.name} ${keys.join(' ')}   (lets its removal continue)`;
       });
-      return { waitsFor: 'the hook to be removed', next: [...next, ...cancel], tellAt: since + patienceMs };
+      return { waitsFor: 'the hook to be removed', next, tellAt: since + patienceMs };
     }),
   predict(state, { leaving }) {
     const hooked = leaving.flatMap((machine) =>

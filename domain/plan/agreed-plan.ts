@@ -1,4 +1,4 @@
-import type { DesiredMachineDeployment, DesiredCluster } from '../../api/desired-cluster.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { operationKind } from '../state/operation-kinds.ts';
 import { withOperation } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -117,7 +117,9 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
   if (!outdated.has(machine.name) || like === 'for now') return 'free';
   // The plan upgrades this Machine in place, so a removal of it can only come from a scale-down or a remediation.
   if (planUpgrade(state, machine) !== undefined) return 'free';
-  return deletion !== undefined || isHeld(state, machine, deployment) || like === 'for good' ? 'asked' : 'ordered';
+  // While its rollout is held, the removal of a Machine is a scale-down.
+  const isHeld = machine.role === 'worker' ? deployment && poolHeldUp(state, deployment) : isPostponed(controlPlaneRollout(state).heldUp);
+  return deletion !== undefined || isHeld || like === 'for good' ? 'asked' : 'ordered';
 }
 
 /**
@@ -127,15 +129,6 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
 function hasMachineTakenBack({ machines }: ClusterState, { machine: name }: PlannedStep): boolean {
   const leaving = machines.find((machine) => machine.name === name);
   return machines.some(({ takenBack, role, owner }) => takenBack === true && role === leaving?.role && owner === leaving.owner);
-}
-
-/**
- * True if the rollout of the Machine's owner is paused, or waits for approval or a window. Removing the Machine is then a scale-down,
- * not a step of the rollout.
- */
-function isHeld(state: ClusterState, { role }: Machine, deployment: DesiredMachineDeployment | undefined): boolean {
-  if (role === 'worker') return deployment !== undefined && poolHeldUp(state, deployment) !== undefined;
-  return isPostponed(controlPlaneRollout(state).heldUp);
 }
 
 /**

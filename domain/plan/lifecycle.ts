@@ -17,7 +17,7 @@ import { bootstrapNext, planControlPlaneLane, waitFor } from './control-plane-la
 import { mustLookFirst, viewControlPlane } from './plan-facts.ts';
 import type { PlanFacts } from '../holds/facts.ts';
 import { planInPlace, planLogin } from './plan-in-place.ts';
-import { toStepPlan, type StepPlan, startAll } from './step-plan.ts';
+import { startAll } from './step-plan.ts';
 import { planWorkerLanes } from './worker-lanes.ts';
 import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
@@ -56,12 +56,11 @@ const life: readonly Part[] = [
   { after: infrastructure, plan: planWorkerLanes },
 ];
 
-/** Plans all steps that bring the cluster to its desired state and that belong to this operation. */
-export function planLife(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
+/** Returns all that is wanted to bring the cluster to its desired state. */
+export function planLife(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
   const withheld = withheldMachines(state, operation, { isBlind: facts === undefined });
   const isWanted = ({ kind, machine = '' }: WantedStep): boolean => kind === 'RemoveMachine' || !withheld.has(machine);
-  const lanes = endpointFirst(state, planLanes(state, operation, facts)).map((lane) => ({ ...lane, start: lane.start.filter(isWanted) }));
-  return toStepPlan(state, operation, lanes, facts);
+  return endpointFirst(state, planLanes(state, operation, facts)).map((lane) => ({ ...lane, start: lane.start.filter(isWanted) }));
 }
 
 /** Returns what each part of the cluster's life would start now, before the table of holds is asked. */

@@ -21,7 +21,7 @@ import {
   type PoolRemoval,
 } from '../rollout/decide-worker-rollout.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
-import { laterReasons, turnReasons, type Outdated, outdatedWorkers } from '../rollout/rollout-turn.ts';
+import { type Outdated, outdatedWorkers, isBeforeTurn, turnWait } from '../rollout/rollout-turn.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from '../rollout/upgrade-way.ts';
 import { findHold } from '../holds/holds.ts';
 
@@ -42,11 +42,10 @@ type Pool = {
 };
 
 /** Returns why no Machine of the pool may be replaced now, or undefined if it may. */
-export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeployment): Wait | undefined {
-  const subject = deployment.name;
-  const turn = turnReasons(state, deployment);
-  if (turn.length > 0) return { subject, role: 'worker', reasons: turn, cause: { type: 'turn' } };
-  return findHold(state, { purpose: 'rollout', owner: { role: 'worker', name: subject } });
+export function poolHeldUp(state: ClusterState, pool: DesiredMachineDeployment): Wait | undefined {
+  return isBeforeTurn(state, pool)
+    ? turnWait(state, pool)
+    : findHold(state, { purpose: 'rollout', owner: { role: 'worker', name: pool.name } });
 }
 
 /** Returns how many surge Machines a pool keeps while its rollout is held: those that it has begun with, unless it rests until a window. */
@@ -54,12 +53,6 @@ export function surgeWhileHeld(state: ClusterState, deployment: DesiredMachineDe
   const { name, replicas, rollout = {} } = deployment;
   const hasBegun = outdatedWorkers(state, deployment).size < workersOf(state.machines, name).filter(isStaying).length;
   return hasBegun && !restsUntilWindow(state, { role: 'worker', name }) ? resolveAmounts(replicas, rollout).maxSurge : 0;
-}
-
-/** Returns the wait of a pool whose desired Kubernetes version needs a newer control plane first. Undefined: it does not wait for one. */
-export function poolToComeLater(state: ClusterState, deployment: DesiredMachineDeployment): Wait | undefined {
-  const reasons = laterReasons(state, deployment);
-  return reasons.length === 0 ? undefined : { subject: deployment.name, role: 'worker', reasons, cause: { type: 'turn' } };
 }
 
 /** Plans which Machines of a pool to create, to remove and to upgrade in place next, so that all get the new template. */

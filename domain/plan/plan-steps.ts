@@ -1,20 +1,20 @@
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { plannedOperations, operationOfOwner, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
+import { plannedOperations, operationOfOwner, runningStepsOf, unfinishedOperations, machinesByName } from '../state/operations-of.ts';
 import { withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
 import type { Wait } from '../state/wait.ts';
 import type { PlanFacts } from '../holds/facts.ts';
-import { planDelete, planStages } from './plan-stages.ts';
-import { waitingPlan, finished, waitForRunning, type StepPlan, distinct } from './step-plan.ts';
+import { planStages } from './plan-stages.ts';
+import { waitingPlan, finished, type StepPlan, distinct, waitForSteps } from './step-plan.ts';
 import { type Operation, isDeleting } from '../state/operation.ts';
-import type { Work } from '../holds/hold.ts';
+import { type Work, waitOf } from '../holds/hold.ts';
 import { findHold } from '../holds/holds.ts';
-import { followsSpecification, hasStage } from '../state/operation-kinds.ts';
+import { followsSpecification, hasStage, hasRank, operationKind } from '../state/operation-kinds.ts';
 import { isMaintenanceStep, runningMaintenanceStep } from '../state/maintenance.ts';
-import { planLife } from './lifecycle.ts';
 import { isStaying } from '../state/machine.ts';
 import { machinesOf, findDesired, type Owner } from '../state/owner.ts';
 import { remediationOf } from '../state/remediation.ts';
 import { touchesOwner } from '../state/scope.ts';
+import type { Purpose } from '../state/plan-parts.ts';
 
 /** Next steps of a cluster, for all its operations together. */
 export type ClusterStepPlan = StepPlan & {
@@ -28,36 +28,28 @@ export type ClusterStepPlan = StepPlan & {
  */
 export function planSteps(state: ClusterState, facts?: PlanFacts, hostless: readonly Wait[] = []): ClusterStepPlan {
   const heeded = { ...state, desired: withoutSurgeIfNoHosts(state) };
-  const plans = plannedOperations(state).map((operation) => {
-    const plan = planOperation(heeded, operation, facts);
-    return { operation, plan: operation.phase === 'Running' ? holdOperation(state, plan, { operation, hostless }) : plan };
-  });
-  const maintaining =
-    runningMaintenanceStep(state)?.operation ?? plans.find(({ plan }) => plan.start.some(isMaintenanceStep))?.operation.id;
-  const held = plans.map(
-    ({ operation, plan }) =>
-      [
-        operation.id,
-        maintaining !== undefined && plan.action === 'start' ? holdOperation(state, plan, { operation, maintaining }) : plan,
-      ] as const,
-  );
-  return joinPlans(new Map(held), state);
+  // Plans renewals and defragmentations first, because their steps hold all others.
+  const operations = plannedOperations(state).toSorted((a, b) => Number(hasRank(b, 'maintenance')) - Number(hasRank(a, 'maintenance')));
+  let maintaining = runningMaintenanceStep(state)?.operation;
+  const plans = new Map<string, StepPlan>();
+  for (const operation of operations) {
+    const wanted = planOperation(heeded, operation, facts);
+    const isHeld = operation.phase === 'Running' || (wanted.action === 'start' && maintaining !== undefined);
+    const plan = isHeld ? holdOperation(state, operation, wanted, { hostless, ...(wanted.action === 'start' && { maintaining }) }) : wanted;
+    if (plan.start.some(isMaintenanceStep)) maintaining ??= operation.id;
+    plans.set(operation.id, plan);
+  }
+  return joinPlans(plans, state);
 }
 
 /** If the table holds a whole operation, shows only that wait, and starts only what the table lets through. */
-function holdOperation(
-  state: ClusterState,
-  plan: StepPlan,
-  work: Pick<Work, 'hostless' | 'maintaining'> & { readonly operation: Operation },
-): StepPlan {
-  const { operation } = work;
+function holdOperation(state: ClusterState, operation: Operation, plan: StepPlan, pass: Pick<Work, 'hostless' | 'maintaining'>): StepPlan {
+  const holdOf = (purpose: Purpose) => findHold(state, { ...pass, operation, purpose });
   // Of a change's work, a replacement is the last to be held.
-  const purpose = isDeleting(operation) ? 'deletion' : followsSpecification(operation) ? 'replacement' : 'maintenance';
-  const wait = findHold(state, { ...work, purpose });
+  const wait = holdOf(isDeleting(operation) ? 'deletion' : followsSpecification(operation) ? 'replacement' : 'maintenance');
   if (wait === undefined) return plan;
-  const start = plan.start.filter((step) => findHold(state, { ...work, purpose: step.purpose }) === undefined);
-  const held = waitingPlan([...waitForRunning(state), wait], wait.reasons.join('; '));
-  return { ...held, ...(start.length > 0 && { action: 'start', start }) };
+  const start = plan.start.filter(({ purpose }) => holdOf(purpose) === undefined);
+  return { ...waitingPlan([...waitForSteps(state), wait], wait.reasons.join('; ')), ...(start.length > 0 && { action: 'start', start }) };
 }
 
 /** @param operations plans of the unfinished operations, by the operations' IDs */
@@ -68,34 +60,18 @@ export function joinPlans(operations: ReadonlyMap<string, StepPlan>, state: Clus
   return { ...(plans.length > 1 ? combinePlans(plans) : (plans[0] ?? idle)), operations };
 }
 
-/**
- * Plans the next steps of one operation. Steps that do not affect etcd's quorum run in parallel. Changes of etcd's membership run one at a
- * time, because etcd allows a single learner.
- */
 function planOperation(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
-  switch (operation.phase) {
-    case 'Running':
-      return planReplacement(state, operation) ?? planStages(state, operation, facts);
-    case 'Undoing':
-      return planDelete(state, operation);
-    case 'Cancelling':
-      return waitingPlan(waitForRunning(state), 'the operation is being cancelled');
-    case 'Blocked': {
-      const plan = hasStage(operation, 'specification') ? planLife(state, operation, facts) : finished('');
-      // The operation shows its failure. Of its waits, only those of replacements count, which the workflow has to poll.
-      const held = waitingPlan(
-        plan.waiting.filter(({ recheck }) => recheck),
-        'blocked until a person decides',
-      );
-      return plan.action === 'start' || plan.action === 'observe' ? { ...plan, waiting: held.waiting } : held;
-    }
-    case 'Cancelled':
-    case 'Undone':
-    case 'Failed':
-    case 'Superseded':
-    case 'Succeeded':
-      return finished(`operation ${operation.id} is ${operation.phase}`);
-  }
+  const { id, phase } = operation;
+  if (phase === 'Running') return planReplacement(state, operation) ?? planStages(state, operation, operationKind(operation).stages, facts);
+  if (phase === 'Undoing') return planStages(state, operation, ['deletion'], facts);
+  if (phase === 'Cancelling') return waitingPlan(waitForSteps(state), 'the operation is being cancelled');
+  if (phase !== 'Blocked') return finished(`operation ${id} is ${phase}`);
+  const plan = planStages(state, operation, hasStage(operation, 'specification') ? ['specification'] : [], facts);
+  // The operation shows its failure. Of its waits, only those of replacements count, which the workflow has to poll.
+  const waiting = plan.waiting.filter(({ recheck }) => recheck);
+  return plan.action === 'start' || plan.action === 'observe'
+    ? { ...plan, waiting }
+    : waitingPlan(waiting, 'blocked until a person decides');
 }
 
 /** When the plans of concurrent operations are merged, the action that comes first in this list wins. */
@@ -146,32 +122,17 @@ function isRestartOver(state: ClusterState, operation: Operation): boolean {
   return unfinishedOperations(state).some((other) => !recovered.has(other.id) && scope.some((part) => touchesOwner(other.scope, part)));
 }
 
-function waitForAnother(state: ClusterState, machine: string, owner: Owner, other: Operation): readonly Wait[] {
+function waitForAnother(state: ClusterState, name: string, owner: Owner, other: Operation): readonly Wait[] {
+  const cause = { type: 'operation', id: other.id } as const;
   // An operation that has successfully restarted a Machine ends first. If it ended together with the waiting operation, neither would
   // remove a surplus Machine.
-  if (other.phase === 'Running' && isRestartOver(state, other)) {
-    return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], cause: { type: 'operation', id: other.id } }];
-  }
-  const found = state.machines.find(({ name }) => name === machine);
-  if (found !== undefined) {
-    const isRemediated = isStaying(found);
-    if (isRemediated && remediationOf(state, machine) === undefined) return [];
-    return [
-      {
-        subject: machine,
-        reasons: [`it is ${isRemediated ? 'remediated' : 'removed'} while ${other.id} is open`],
-        cause: { type: 'operation', id: other.id },
-      },
-    ];
+  if (other.phase === 'Running' && isRestartOver(state, other)) return [waitOf(owner, cause, `${other.id} ends first`)];
+  const machine = machinesByName(state.machines).get(name);
+  if (machine !== undefined) {
+    if (isStaying(machine) && remediationOf(state, name) === undefined) return [];
+    return [{ subject: name, reasons: [`it is ${isStaying(machine) ? 'remediated' : 'removed'} while ${other.id} is open`], cause }];
   }
   const serving = machinesOf(state.machines, owner).filter((each) => isStaying(each) && each.phase === 'Running');
-  if (serving.length >= (findDesired(state.desired, owner)?.replicas ?? 0)) return [];
-  return [
-    {
-      subject: owner.name,
-      role: owner.role,
-      reasons: [`the Machine's replacement is created while ${other.id} is open`],
-      cause: { type: 'operation', id: other.id },
-    },
-  ];
+  const isWhole = serving.length >= (findDesired(state.desired, owner)?.replicas ?? 0);
+  return isWhole ? [] : [waitOf(owner, cause, `the Machine's replacement is created while ${other.id} is open`)];
 }

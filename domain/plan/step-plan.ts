@@ -1,7 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationKind, followsSpecification } from '../state/operation-kinds.ts';
 import { runningSteps, type LanePlan, type PlannedSurge, type WantedStep } from '../state/plan-parts.ts';
-import type { Step } from '../state/step.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations, ownerOfStep, machinesByName } from '../state/operations-of.ts';
 import { touchesOwner } from '../state/scope.ts';
@@ -45,9 +44,7 @@ export function toStepPlan(state: ClusterState, operation: Operation, wanted: re
   const waiting = distinct(lanes.flatMap((lane) => lane.waiting).filter((wait) => matters(ownerOfWait(state, wait))));
   const running = runningSteps(state).filter((step) => matters(ownerOfStep(state, step)));
   const surge = lanes.flatMap((lane) => lane.surge ?? []);
-  if (start.length > 0 || surge.length > 0) {
-    return { action: 'start', start, waiting, reasons: [], ...(surge.length === 0 ? {} : { surge }) };
-  }
+  if (start.length > 0 || surge.length > 0) return { action: 'start', start, waiting, reasons: [], ...(surge.length > 0 && { surge }) };
   if (lanes.some(({ needsFacts }) => needsFacts === true)) {
     return { action: 'observe', start: [], waiting, reasons: ["the cluster's current state must be checked first"] };
   }
@@ -68,11 +65,7 @@ export function startAll(start: readonly WantedStep[]): LanePlan {
   return { start, waiting: [] };
 }
 
-export function waitForRunning(state: ClusterState): readonly Wait[] {
-  return waitForSteps(state, runningSteps(state));
-}
-
-function waitForSteps(state: ClusterState, running: readonly Step[]): readonly Wait[] {
+export function waitForSteps(state: ClusterState, running = runningSteps(state)): readonly Wait[] {
   return running.map((step) => ({ subject: step.machine ?? state.identity.name, reasons: [`${step.id} is running`] }));
 }
 
@@ -81,13 +74,8 @@ export function finished(reason: string): StepPlan {
 }
 
 export function waitingPlan(waiting: readonly Wait[], reason: string): StepPlan {
-  return {
-    action: 'wait',
-    start: [],
-    waiting,
-    reasons: [reason],
-    ...(waiting.some(({ recheck }) => recheck) && { recheckMs: recheckEveryMs }),
-  };
+  const polls = waiting.some(({ recheck }) => recheck);
+  return { action: 'wait', start: [], waiting, reasons: [reason], ...(polls && { recheckMs: recheckEveryMs }) };
 }
 
 /** True if the operation may finish although rollouts are pending, because they wait for a person, a window or another operation. */

@@ -5,11 +5,11 @@ import { allStepKinds, stepKinds, workOf } from '../steps/step-kinds.ts';
 import type { PlanFacts } from '../holds/facts.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, readyToBootstrap, type LanePlan, type Purpose, type WantedStep } from '../state/plan-parts.ts';
-import { planPool, poolHeldUp, poolToComeLater, surgeWhileHeld } from './plan-pool.ts';
+import { planPool, poolHeldUp, surgeWhileHeld } from './plan-pool.ts';
 import { machinesToRemediate } from '../signals/signals.ts';
 import { strandedWorkers } from '../recovery/plan-recovery.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { addonsFirst, outdatedWorkers } from '../rollout/rollout-turn.ts';
+import { addonsFirst, outdatedWorkers, behindTemplate, needsNewer, turnWait } from '../rollout/rollout-turn.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isReadyLongEnough, viewWorker } from '../scale/view-worker.ts';
 import { toRemoval, type PoolRemoval } from '../rollout/decide-worker-rollout.ts';
@@ -53,7 +53,8 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
   const isByHand = deployment?.rollout?.strategy === 'OnDelete';
   const isRolling = outdated.size > 0 && !isByHand;
   const heldUp = isRolling && deployment !== undefined ? poolHeldUp(state, deployment) : undefined;
-  const later = isRolling || isByHand || deployment === undefined ? undefined : poolToComeLater(state, deployment);
+  const isLater = !isRolling && !isByHand && deployment && needsNewer(state, deployment) && behindTemplate(state, deployment).size > 0;
+  const later = isLater ? turnWait(state, deployment) : undefined;
   const waiting = [heldUp, later].filter((wait) => wait !== undefined);
   const excess =
     staying.length -

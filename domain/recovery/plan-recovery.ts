@@ -79,8 +79,9 @@ export function isUnusableAfterRestore(
 /** Plans the step that creates the first control-plane Machine: by kubeadm init, or from a backup. */
 export function planFirstMachine(state: ClusterState, machine: string): WantedStep {
   const recovery = pendingRecovery(state);
-  if (recovery === undefined)
+  if (recovery === undefined) {
     return { kind: 'InitControlPlane', purpose: 'creation', machine, reasons: ['the first control-plane Machine starts the cluster'] };
+  }
   const { backup, from } = recovery;
   const reason =
     from === undefined

@@ -13,6 +13,7 @@ import { ownerOfControlPlane, machinesOf } from '../state/owner.ts';
 import { isOutsideWindow, windowWait } from '../state/windows.ts';
 import { pauseOf } from '../state/pause-cluster.ts';
 import { runningSteps } from '../state/plan-parts.ts';
+import type { Wait } from '../state/wait.ts';
 
 /** Reasons for replacement, by name, for the outdated Machines of one control plane or MachineDeployment. */
 export type Outdated = ReadonlyMap<string, readonly string[]>;
@@ -60,16 +61,20 @@ export function etcdReasons({ etcd }: Machine, { olderEtcd }: MachineTemplate): 
 }
 
 /**
- * Returns why no Machine of a pool may be replaced yet: the control plane comes first. Empty: it may. If the control
+ * True if no Machine of a pool may be replaced yet, because the control plane comes first. If the control
  * plane's rollout is paused, or waits for a window that the pool's rollout overrides, only pools that need its new version wait.
  */
-export function turnReasons(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
-  if (goesBesidePaused(state, deployment)) return [];
+export function isBeforeTurn(state: ClusterState, deployment: DesiredMachineDeployment): boolean {
+  if (goesBesidePaused(state, deployment)) return false;
   const { version, olderEtcd } = wantedTemplates(state).controlPlane;
   // Worker Machines wait for the whole control-plane upgrade, even at moments when no control-plane Machine looks outdated. Otherwise they
   // would get an intermediate version and be replaced twice.
   const isOnTheWay = olderEtcd === true || (oldestServing(state.machines) ?? version) !== version;
-  return isOnTheWay || outdatedControlPlanes(state).size > 0 ? [controlPlaneFirst(state)] : [];
+  return isOnTheWay || outdatedControlPlanes(state).size > 0;
+}
+
+export function turnWait({ desired }: ClusterState, { name: subject }: DesiredMachineDeployment): Wait {
+  return { subject, role: 'worker', reasons: [`control plane ${desired.controlPlane.name} is replaced first`], cause: { type: 'turn' } };
 }
 
 /**
@@ -89,16 +94,8 @@ function goesBesidePaused(state: ClusterState, deployment: DesiredMachineDeploym
   return (isPaused || isOverridden) && !needsNewer(state, deployment);
 }
 
-/** Returns why a pool cannot get its desired Kubernetes version yet: the control plane must be upgraded first. Empty: it need not wait. */
-export function laterReasons(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
-  return needsNewer(state, deployment) && behindTemplate(state, deployment).size > 0 ? [controlPlaneFirst(state)] : [];
-}
-
-function controlPlaneFirst({ desired }: ClusterState): string {
-  return `control plane ${desired.controlPlane.name} is replaced first`;
-}
-
-function needsNewer({ machines }: ClusterState, { version }: DesiredMachineDeployment): boolean {
+/** True if the pool's version needs a newer control plane first. */
+export function needsNewer({ machines }: ClusterState, { version }: DesiredMachineDeployment): boolean {
   return isOlder(oldestServing(machines) ?? version, version);
 }
 

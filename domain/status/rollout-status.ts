@@ -8,11 +8,11 @@ import { kindOf, machinesOf, type OwnerKind, type Owner } from '../state/owner.t
 import { concerns } from '../state/wait.ts';
 import { isLoginOutdated, noDetector, publishedBefore, wantedPublished, noEgress } from '../rollout/published.ts';
 import { isAvailable } from '../scale/view-worker.ts';
-import { addonsFirst, behindTemplate, turnReasons } from '../rollout/rollout-turn.ts';
+import { addonsFirst, behindTemplate, isBeforeTurn, turnWait } from '../rollout/rollout-turn.ts';
 import { describePause } from '../state/pause-cluster.ts';
 import { listImageUpdates } from '../rollout/host-images.ts';
 import { replacedPools } from '../plan/hand-over.ts';
-import { findAllHolds } from '../holds/holds.ts';
+import { findHolds } from '../holds/holds.ts';
 
 /** Progress of one owner's rollout. */
 export type OwnerRollout = {
@@ -68,7 +68,7 @@ function ownerRollout(state: ClusterState, wanted: Wanted, nodes: Observed<reado
   const complete = nodes.known && [machines, fresh, available].every(({ length }) => length === replicas);
   const waitsFor = [
     ...(outdated.size > 0
-      ? findAllHolds(state, { purpose: 'rollout', owner }).flatMap(({ person, reasons }) => (person ? reasons : []))
+      ? [...findHolds(state, { purpose: 'rollout', owner })].flatMap(({ person, reasons }) => (person ? reasons : []))
       : []),
     ...(state.holdUps ?? []).filter((each) => concerns(each, owner)).flatMap(({ reasons }) => reasons),
     ...(outdated.size > 0 && pool !== undefined ? poolReasons(state, pool) : []),
@@ -92,9 +92,8 @@ function ownerRollout(state: ClusterState, wanted: Wanted, nodes: Observed<reado
 
 /** Returns why the outdated Machines of a pool are not replaced yet. */
 function poolReasons(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
-  const turn = turnReasons(state, deployment);
   const onDelete = deployment.rollout?.strategy === 'OnDelete' ? ['OnDelete: its Machines are replaced only when you delete them'] : [];
-  return [...(turn.length > 0 ? turn : addonsFirst(state, deployment)), ...onDelete];
+  return [...(isBeforeTurn(state, deployment) ? turnWait(state, deployment).reasons : addonsFirst(state, deployment)), ...onDelete];
 }
 
 function describe({ name, phase }: Machine): string {

@@ -47,14 +47,22 @@ beforeAll(async () => {
   lab = await startHomeLab(installed().home.root, { count: 2, label: 'settings' });
   await installed().succeed(lab.importHosts);
   generated = await installed().succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']);
-  await installed().succeed(await write({}));
-  kubectl = await kubectlFor(installed(), cluster);
 });
 afterAll(() => lab[Symbol.asyncDispose]());
 
 const pods = () => Promise.all(lab.hosts.map(({ name }) => readInside(name, "pgrep -x 'coredns|kube-proxy'")));
 const files = () =>
   Promise.all(lab.hosts.map(({ name }) => readInside(name, 'find /etc/kubernetes /var/lib/kubelet/*.* -type f -exec cksum {} + | sort')));
+
+test('a create that a setting has stopped goes on with the corrected one, although its control plane cannot be replaced', async () => {
+  const failed = await installed().run([...(await write(auditing('Loud'))), '--on-failure', 'block']);
+  expect([failed.code, failed.stderr]).toEqual([30, expect.stringContaining('Loud')]);
+  const before = (await getMachines(installed(), cluster)).map(({ name }) => name);
+  await installed().succeed(await write({}));
+  kubectl = await kubectlFor(installed(), cluster);
+  expect((await getMachines(installed(), cluster)).map(({ name }) => name)).toEqual(before);
+  expect(await onControlPlane('pgrep -ax kube-apiserver')).not.toContain('audit-policy-file');
+});
 
 test('files, volumes, names and arguments change in place although the worker is killed, and Pods keep running', async () => {
   await kubectl('--namespace', 'kube-system', 'rollout', 'status', 'deployment/coredns');

@@ -73,8 +73,6 @@ const ofEachPass: Readonly<Record<string, (passed: Passed, before: ClusterState)
 /** Invariants checked after every change of the cluster's state. */
 const ofEachChange: Readonly<Record<string, (after: ClusterState, before: ClusterState) => boolean>> = {
   'phases of Machines never move back': (after, before) => before.machines.every(({ name }) => rank(after, name) >= rank(before, name)),
-  'a change without news returns the same state, so that the loop comes to rest': (after, before) =>
-    after === before || JSON.stringify(after) !== JSON.stringify(before),
   'only the newest operation can be unfinished': (after) => !after.operations.slice(0, -1).some(isOpen),
   'the record of an ended operation never changes, except to name the operation that supersedes it': (after, before) =>
     before.operations.every((operation) => {

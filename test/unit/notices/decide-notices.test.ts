@@ -73,7 +73,7 @@ describe('delivery of notices', () => {
   test('the result of a webhook delivery is stored with its notice and shown', () => {
     const failed = recordDelivery(state, { ...about, delivery: 'failed', problem: 'it answered 500' });
     expect(describeNotices(failed.notices ?? [], now + 60_000)).toEqual(['', 'Blocked for 60s: could not be sent: it answered 500']);
-    expect(failed.version).toBe(state.version + 1);
+    expect(failed).not.toBe(state);
   });
 
   test.each([

@@ -4,6 +4,8 @@ import { DefaultLogger } from '@temporalio/worker';
 import { afterEach, expect, test, vi } from 'vitest';
 import { activityStartedAt, cancellationSignal } from '../../../activities/runtime/progress.ts';
 import { ActivityGuard } from '../../../workers/activity-interceptor.ts';
+import { HostNotFoundError } from '../../../activities/hosts/errors.ts';
+import { reworded } from '../../../activities/runtime/final-error.ts';
 
 type Told = { readonly workflow: string; readonly run: string | undefined; readonly signal: string; readonly attempt: number };
 
@@ -94,7 +96,20 @@ test.each([
   ['BackupDestinationFullError', 'WorkerDiskFullError', 'BackupDestinationFullError'],
 ])('an %s that a full disk has caused reaches a step as %s, and another workflow as %s', async (name, type, elsewhere) => {
   const cause = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
-  const error = Object.assign(new Error('cannot write', { cause }), { name });
+  const error = Object.assign(new Error('cannot write', { cause }), { name, isFinal: name === 'BackupDestinationFullError' });
   await expect(guarded().run(() => Promise.reject(error))).rejects.toMatchObject({ type });
   await expect(guarded('backupCluster').run(() => Promise.reject(error))).rejects.toMatchObject({ type: elsewhere });
+});
+
+test.for([
+  ['a final error ends the retries', new HostNotFoundError('a'), 8, true],
+  ['also after a provider host has passed it on', reworded(new HostNotFoundError('a'), 'on host b'), 8, true],
+  ['another error does not', new Error('a'), 8, false],
+  ['nor does a final one if the attempts have no limit, which Temporal gives as 0', new HostNotFoundError('a'), 0, false],
+] as const)('%s', async ([, error, maximumAttempts, nonRetryable]) => {
+  const environment = new MockActivityEnvironment(
+    { retryPolicy: { maximumAttempts } },
+    { interceptors: [(context) => ({ inbound: new ActivityGuard(context) })], logger: new DefaultLogger('ERROR') },
+  );
+  await expect(environment.run(() => Promise.reject(error))).rejects.toMatchObject({ type: error.name, nonRetryable });
 });

@@ -37,8 +37,9 @@ describe('what a drain does with a Pod', () => {
     ],
   ];
   test.each(rows)('in a drain, %s', (_name, subject, actions) => {
-    for (const reachability of ['answers', 'silent', 'lost'] as const)
+    for (const reachability of ['answers', 'silent', 'lost'] as const) {
       expect(decidePod(subject, reachability).action).toBe(actions[reachability]);
+    }
   });
 
   test('the decision to evict a Pod warns if its emptyDir data is lost or no controller recreates it', () => {

@@ -156,9 +156,10 @@ test.for([
   expect(decideBesideFleets([{ name: 'shop', phase, clusters: ['a'] }], how)).toMatchObject({ action, reasons: { length } });
 });
 
+const atRestWith = (state: ClusterState) => withOperations(state, { phase: 'Succeeded' });
+
 test('a fleet fails a cluster whose replicas were undone, but not one that was scaled since', () => {
   const sent = desired(1, 3);
-  const atRestWith = (state: ClusterState) => withOperations(state, { phase: 'Succeeded' });
   const applied = atRestWith(accepted(applying(rested, sent)));
   const undone = accepted(undo(applied, { target: { revision: 1, desired: rested.desired }, actor }, now + 1));
   const expected = { specification: specificationHash(sent), replicas: replicasOf(sent) };

@@ -127,7 +127,10 @@ describe('hooks', () => {
     const state = replaced(annotated(two, 'w-1', { [preDrain]: '' }), 'w-1');
     const waiting = recordHoldUps(state, planSteps(state, holding(state)), now);
     const freed = accepted(decide('annotate', waiting, { machine: 'w-1', set: {}, remove: [preDrain], actor }, now));
-    expect([waiting, freed].map((each) => JSON.stringify(findWaits({ state: each }, now)).includes('slipway annotate'))).toEqual([true, false]);
+    expect([waiting, freed].map((each) => JSON.stringify(findWaits({ state: each }, now)).includes('slipway annotate'))).toEqual([
+      true,
+      false,
+    ]);
   });
 
   test('a pre-terminate hook that is set during the drain stops the step, so that it starts again and ends after the drain', () => {

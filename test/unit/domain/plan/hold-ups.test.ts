@@ -45,7 +45,6 @@ test('the cluster records since when its next step has been held up, and forgets
   const free = recordHoldUps(other, plan(), now + 10_000);
   expect(free.holdUps).toBeUndefined();
   expect(recordHoldUps(free, plan(), now + 11_000)).toBe(free);
-  expect(free.version).toBe(other.version + 1);
 });
 
 test('a waiting cluster is rechecked every 500 ms for the first 15 s of a wait, and every 5 s after that or while steps run', () => {

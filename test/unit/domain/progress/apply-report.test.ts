@@ -14,6 +14,7 @@ import { allStepKinds } from '../../../../domain/steps/step-kinds.ts';
 import { withOperations, clusterWith, machine, now, step } from '../support/clusters.ts';
 import { blockNewest } from '../support/newest-operation.ts';
 import { endSteps } from '../support/steps.ts';
+import { ClusterInbox } from '../../../../workflows/cluster/cluster-inbox.ts';
 
 const later = now + 5000;
 const evidence: Evidence = { at: 'here', error: 'SshError', message: 'refused', attempts: 4 };
@@ -174,15 +175,15 @@ describe('recording that a step has started', () => {
 
   test('attempt numbers (generations) keep growing in later operations, although earlier attempts are forgotten', () => {
     const planned = { kind: 'JoinControlPlane', machine: 'cp-1', reasons: [] } as const;
-    let state = startOver(clusterWith([machine('cp-1', 'Bootstrapping')]));
+    const inbox = new ClusterInbox({ name: 'demo', state: startOver(clusterWith([machine('cp-1', 'Bootstrapping')])) });
     const generations: number[] = [];
     for (const tries of [4, 1, 1]) {
       for (let index = 0; index < tries; index += 1) {
-        state = recordStarted(state, planned, later);
-        generations.push(state.steps.at(-1)?.generation ?? 0);
-        state = endSteps(state, { kind: 'blocked', evidence });
+        inbox.update((state) => recordStarted(state, planned, later));
+        generations.push(inbox.current().steps.at(-1)?.generation ?? 0);
+        inbox.update((state) => endSteps(state, { kind: 'blocked', evidence }));
       }
-      state = forgetJournaled(startOver(state), () => true);
+      inbox.update((state) => forgetJournaled(startOver(state), () => true));
     }
     expect(generations).toEqual([...new Set(generations)].toSorted((a, b) => a - b));
   });

@@ -7,6 +7,7 @@ import type { Machine, MachinePhase } from '../../../../domain/state/machine.ts'
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { desired, machine, now } from '../support/clusters.ts';
 import { finish } from '../support/lifecycle.ts';
+import { continuedState } from '../../../../domain/recovery/decide-continuation.ts';
 
 function adoptable(machines: readonly Machine[], seen: Partial<AdoptableCluster> = {}): AdoptableCluster {
   return {
@@ -92,7 +93,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
   test('repeated adoptions never reuse the number of an operation, step or journal entry', () => {
     const machines = [machine('cp-1', 'Provisioned')];
     const lives = [57, 80, 81].map((version) => {
-      const state = adopt(adoptable(machines, { nodes: [], version }));
+      const state = continuedState(adopt(adoptable(machines, { nodes: [], version })));
       const [planned] = planSteps(state).start;
       if (planned === undefined) throw new Error('nothing was planned');
       return recordStarted(state, planned, now);

@@ -22,7 +22,7 @@ import { etcdToBeSeen, recordEtcdVersions, refusedReasons } from '../../../../do
 import { pauseReasons } from '../../../../domain/state/pause-cluster.ts';
 import { needsApproval } from '../../../../domain/holds/by-person.ts';
 import { publishedBefore, recordPublished, wantedPublished } from '../../../../domain/rollout/published.ts';
-import { outdatedControlPlanes, outdatedWorkers, turnReasons } from '../../../../domain/rollout/rollout-turn.ts';
+import { outdatedControlPlanes, outdatedWorkers, isBeforeTurn, turnWait } from '../../../../domain/rollout/rollout-turn.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
 import { withheldMachines } from '../../../../domain/plan/withheld-machines.ts';
 import { countingUids, withMachine, without, machine as sampleMachine, step } from '../support/clusters.ts';
@@ -70,7 +70,7 @@ const counts = (state: ClusterState) => {
 };
 const upload = (state: ClusterState) => planUploadConfig(state, controlPlaneRollout(state))?.kind;
 const turn = (state: ClusterState): readonly string[] =>
-  state.desired.machineDeployments.flatMap((deployment) => turnReasons(state, deployment));
+  state.desired.machineDeployments.flatMap((deployment) => (isBeforeTurn(state, deployment) ? turnWait(state, deployment).reasons : []));
 const paused = (state: ClusterState): ClusterState => also(state, { kind: 'pause', owner: controlPlane });
 const withheld = (state: ClusterState, isBlind: boolean): readonly string[] => [
   ...withheldMachines(state, newestOperation(state), { isBlind }),

@@ -119,6 +119,9 @@ describe('control planes that were made before an upgrade, and have not joined w
   });
 });
 
+const removed = (of: ClusterState) =>
+  projectSteps(of, newest(of), healthyFacts(of.machines)).steps.filter(({ kind }) => kind === 'RemoveMachine').length;
+
 describe('an unchanged apply after two cancels', () => {
   const three = wholeCluster(3, 2, older);
   const commands = {
@@ -138,8 +141,6 @@ describe('an unchanged apply after two cancels', () => {
     const stopped = cancelled(second(cancelled(first(three))));
     const state = accepted(applying(stopped, stopped.desired, {}, now + 1));
     expect(unfinishedOperations(state).map(({ phase }) => phase)).toEqual(['Running']);
-    const removed = (of: ClusterState) =>
-      projectSteps(of, newest(of), healthyFacts(of.machines)).steps.filter(({ kind }) => kind === 'RemoveMachine').length;
     const uncancelled = startOperation(stopped, { verb: 'apply', actor, onFailure: 'block', now: now + 1 });
     expect(removed(state)).toBe(removed(uncancelled));
     // Only a rollout waits for a window or a gate, and updates the images of all hosts.

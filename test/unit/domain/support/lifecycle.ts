@@ -103,7 +103,7 @@ function apply(state: ClusterState, onFailure: OnFailure, now: number): ClusterS
 function cancel(state: ClusterState): ClusterState {
   const operation = currentOperation(state);
   if (operation === undefined || !isOpen(operation) || operation.verb === 'delete' || operation.phase === 'Undoing') return state;
-  return withOperation(state, { ...operation, phase: 'Cancelling' });
+  return operation.phase === 'Cancelling' ? state : withOperation(state, { ...operation, phase: 'Cancelling' });
 }
 
 function isRemoving(state: ClusterState): boolean {
