@@ -19,6 +19,7 @@ import { beginMove } from '../rollout/endpoint-move.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { templateHash } from '../rollout/machine-template.ts';
+import { controlPlanesOf } from '../state/machine.ts';
 
 export type ChangeRequest = Omit<OperationStart, 'verb' | 'scope' | 'unpatched'>;
 
@@ -143,7 +144,7 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
     ...(stillSkipped.length === 0 ? {} : { skipped: stillSkipped }),
     ...control,
     ...beginMove(state, desired),
-    ...(hasNoCluster(state)
+    ...(mayBeginAnew(state, desired)
       ? withNewSettings(state, desired)
       : { machines: rememberParts(state.machines, state.desired, desired), published }),
     desired,
@@ -153,9 +154,10 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
   };
 }
 
-/** True if no `kubeadm init` has succeeded or runs, so that there is no cluster whose settings could differ from the manifest. */
-function hasNoCluster(state: ClusterState): boolean {
-  return state.phase !== 'Provisioned' && state.recovery === undefined && !isInitialized(state) && runningSteps(state).length === 0;
+/** True if no `kubeadm init` has succeeded or runs, and the control planes that are made have the version to run it with. */
+function mayBeginAnew(state: ClusterState, { controlPlane }: DesiredCluster): boolean {
+  if (state.phase === 'Provisioned' || state.recovery !== undefined || isInitialized(state) || runningSteps(state).length > 0) return false;
+  return controlPlanesOf(state.machines).every(({ version }) => version === controlPlane.version);
 }
 
 /** Gives the Machines of a failed create the new settings, which their next bootstrap writes. Another version or machine needs a new one. */

@@ -3,7 +3,6 @@ import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } fr
 import type { Machine } from '../state/machine.ts';
 import { canonicalHash } from './canonical-hash.ts';
 import { remember } from '../state/once.ts';
-import { defined } from '../../api/defined.ts';
 
 /** What new Machines of an owner are created from. */
 export type MachineTemplate = {
@@ -72,17 +71,4 @@ export function templateHash({ controlPlane, machineDeployments }: DesiredCluste
   if (role === 'control-plane') return controlPlaneTemplate(controlPlane, version).hash;
   const deployment = machineDeployments.find(({ name }) => name === owner);
   return deployment === undefined ? undefined : workerTemplate(deployment, version).hash;
-}
-
-/** Returns the specification to set a Machine up with. A control plane that is made while an upgrade is held has the template from before. */
-export function desiredFor(
-  { desired, previous }: { readonly desired: DesiredCluster; readonly previous?: DesiredCluster },
-  machine: Machine,
-): DesiredCluster {
-  if (machine.role === 'worker' || previous === undefined) return desired;
-  if (machine.template === templateHash(desired, machine) || machine.template !== templateHash(previous, machine)) return desired;
-  const { safeguards: _newer, join: _join, ...others } = desired.controlPlane;
-  const { infrastructure, clusterConfiguration, joinNodeRegistration, join, bootstrap, safeguards } = previous.controlPlane;
-  const template = { infrastructure, clusterConfiguration, joinNodeRegistration, bootstrap, ...defined({ join, safeguards }) };
-  return { ...desired, controlPlane: { ...others, ...template } };
 }

@@ -2,9 +2,11 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Step } from '../state/step.ts';
 import { canonicalHash } from './canonical-hash.ts';
-import type { MachineTemplate } from './machine-template.ts';
+import { type MachineTemplate, templateHash } from './machine-template.ts';
 import type { Published } from '../state/published-hashes.ts';
 import { remember } from '../state/once.ts';
+import type { Machine } from '../state/machine.ts';
+import { defined } from '../../api/defined.ts';
 
 /** Returns the hashes of the kubeadm configuration and add-ons that the cluster needs for control-plane Machines of the given version. */
 export function wantedPublished(
@@ -79,4 +81,18 @@ export function recordChanging(state: ClusterState): ClusterState {
     ...state,
     published: { ...published, ...(isLoginOutdated(state) && { login: 'changing' }), ...(isOtherEgress && { egress: 'changing' }) },
   };
+}
+
+/**
+ * Returns the specification to set a Machine up with. A control plane with the earlier template gets that one, as long as kubeadm's
+ * configuration in the cluster fits it.
+ */
+export function desiredFor({ desired, previous, published }: ClusterState, machine: Machine): DesiredCluster {
+  if (machine.role === 'worker' || previous === undefined) return desired;
+  if (machine.template === templateHash(desired, machine) || machine.template !== templateHash(previous, machine)) return desired;
+  const { safeguards: _newer, join: _join, ...others } = desired.controlPlane;
+  const { infrastructure, clusterConfiguration, joinNodeRegistration, join, bootstrap, safeguards } = previous.controlPlane;
+  const template = { infrastructure, clusterConfiguration, joinNodeRegistration, bootstrap, ...defined({ join, safeguards }) };
+  const earlier = { ...desired, controlPlane: { ...others, ...template } };
+  return published?.config === wantedPublished(earlier, machine).config ? earlier : desired;
 }

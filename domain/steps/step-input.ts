@@ -9,7 +9,7 @@ import { servingHost } from '../state/serving-host.ts';
 import type { Step, StepKind } from '../state/step.ts';
 import { machineOfStep } from './machine-inputs.ts';
 import { type InputOf, draining, stepKinds, workOf } from './step-kinds.ts';
-import { desiredFor } from '../rollout/machine-template.ts';
+import { desiredFor } from '../rollout/published.ts';
 
 /** What the workflow of every step gets. */
 export type StepContext = {

@@ -100,8 +100,7 @@ describe.each(everyPassToo)('a permanent failure of a step (continue-as-new afte
 });
 
 /** Creates an error that Temporal retries without its usual backoff, which would take 35 s until the last attempt. */
-const unavailable = (type: string, message: string) =>
-  ApplicationFailure.create({ nonRetryable: true, type, message, nextRetryDelay: '10 ms' });
+const unavailable = (type: string, message: string) => ApplicationFailure.create({ type, message, nextRetryDelay: '10 ms' });
 
 describe('transient failures', () => {
   test('an API server or a Docker engine that is unavailable for a while does not block a create', async () => {

@@ -27,6 +27,7 @@ import { createBackupActivities } from '../../activities/backup/backup-activitie
 import { createDrillActivities } from '../../activities/backup-server/drill-activities.ts';
 import { createJoinActivities } from '../../activities/provider-hosts/join.ts';
 import { createRehearsalActivities } from '../../activities/backup-server/rehearsal-activities.ts';
+import { isFinal } from '../../activities/runtime/final-error.ts';
 
 /** Backups run only in the simulated world. */
 type FakedHostActivities = Omit<
@@ -101,7 +102,8 @@ export function createFakeWorld(own: { readonly control?: object; readonly host?
     };
     world.calls.push(call);
     const failure = world.failing.get(activity)?.(call);
-    if (failure !== undefined) throw failure;
+    // The worker's interceptor does this for the real activities.
+    if (failure !== undefined) throw isFinal(failure) ? ApplicationFailure.nonRetryable(failure.message, failure.name) : failure;
     if (world.silent.has(activity)) await context.sleep('1 hour');
     while (world.hanging.has(activity) || world.hanging.has(`${activity} ${stage}`)) {
       context.heartbeat();

@@ -18,6 +18,7 @@ import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import { stepInput } from '../../../../domain/steps/step-input.ts';
 import { unfinishedOperations } from '../../../../domain/state/operations-of.ts';
+import { desiredFor, wantedPublished } from '../../../../domain/rollout/published.ts';
 
 const whole = wholeCluster(1, 2, older);
 const applied = (desired: DesiredCluster, state = whole): ClusterState => accepted(applying(state, desired));
@@ -106,6 +107,12 @@ describe('control planes that were made before an upgrade, and have not joined w
     const { infrastructure } = three.desired.controlPlane;
     expect(stepInput(state, planned, { ...step(planned.kind), again: false })?.desired.controlPlane.infrastructure).toEqual(infrastructure);
     expect(templateWhileHeld(state)?.infrastructure).toEqual(infrastructure);
+  });
+
+  test("get the new settings once kubeadm's configuration has them, because it may name their files", () => {
+    const state = held(withControlPlane(image('new'))(three.desired));
+    const uploaded = { ...state, published: wantedPublished(state.desired, state.desired.controlPlane) };
+    expect(unjoined.machines.map((each) => desiredFor(uploaded, each))).toEqual(unjoined.machines.map(() => state.desired));
   });
 
   test('wait with the reason if the earlier settings are not known', () => {
