@@ -38,7 +38,10 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
     return { cluster: claimed.cluster, value: { subnet, ...fixedAddresses(subnet), apiServerHostPort: claimed.value['apiServer'] ?? 0 } };
   },
   claimPorts: (cluster, { names, others }) =>
-    claimPorts(others === undefined ? cluster : releaseOtherPorts(cluster, [...names, ...others]), names),
+    claimPorts(
+      others === undefined ? cluster : releaseOtherPorts(cluster, [...names, ...others, ...cluster.machines.map(({ name }) => name)]),
+      names,
+    ),
   countFree: (cluster) => answer(cluster, cluster.freeMachines ?? Number.MAX_SAFE_INTEGER),
   ensureNetwork: (cluster) => done(cluster.network ? cluster : { ...cluster, network: true }),
   ensureLoadBalancer: (cluster, { apiServerPort }) =>

@@ -29,8 +29,8 @@ export function createMarkKeeper({ records, now, marks, serves, hold }: Deps) {
   const look = async (state: ClusterState): Promise<Shown | undefined> => {
     const { identity: cluster, allocation } = state;
     if (allocation === undefined || isTrusted(state) || !serves(state)) return undefined;
-    const { answers, ...shown } = await marks.read({ cluster, allocation });
-    if (answers && decideMovedOn([state, state], shown).action === 'trust') trusted.set(cluster.uid, {});
+    const shown = await marks.read({ cluster, allocation });
+    if (shown.answers && decideMovedOn([state, state], shown).action === 'trust') trusted.set(cluster.uid, {});
     return shown;
   };
 

@@ -26,16 +26,21 @@ export function progressOf({ operationCount, revision, rollouts, operations, mac
   return JSON.stringify([operationCount, revision, rollouts?.said?.count, operations.map(({ phase }) => phase), ofMachines]);
 }
 
-/** What a cluster shows of itself. Either part is undefined if it cannot be read. */
-export type Shown = { readonly mark?: ClusterMark; readonly machines?: readonly Pick<FoundMachine, 'name' | 'role'>[] };
+/** What a cluster shows of itself. `answers` is false if its API does not tell whether it has a mark. `machines` may be unreadable too. */
+export type Shown = {
+  readonly answers?: boolean;
+  readonly mark?: ClusterMark;
+  readonly machines?: readonly Pick<FoundMachine, 'name' | 'role'>[];
+};
 
 /**
- * Decides whether a cluster has changed since a state was saved. Unknown workers prove nothing, because `adopt --leave-unknown` leaves some.
+ * Decides whether a cluster has changed since a state was saved. Unknown workers count only while the mark cannot be read, because
+ * `adopt --leave-unknown` leaves some.
  * @param states the store's state before and after the cluster was read, because a running workflow may save meanwhile
  */
 export function decideMovedOn(
   [before, state]: readonly [ClusterState, ClusterState],
-  { mark, machines = [] }: Shown,
+  { answers = true, mark, machines = [] }: Shown,
 ): { readonly action: 'hold' | 'trust'; readonly reasons: readonly string[] } {
   const known = new Set([before, state].flatMap(existingMachines).map(({ name }) => name));
   // Compares the operations first, because each continuation raises the version by more than a cluster may have gained.
@@ -44,8 +49,8 @@ export function decideMovedOn(
     ...(isMarkLater
       ? [`it has reached operation ${mark.operationCount} and revision ${mark.revision}, and the store knows an earlier state of it`]
       : []),
-    ...controlPlanesOf(machines).flatMap(({ name }) =>
-      known.has(name) ? [] : [`the store does not know its control-plane Machine ${name}`],
+    ...(answers ? controlPlanesOf(machines) : machines).flatMap(({ name, role }) =>
+      known.has(name) ? [] : [`the store does not know its ${role} Machine ${name}`],
     ),
   ];
   return { action: reasons.length === 0 ? 'trust' : 'hold', reasons };

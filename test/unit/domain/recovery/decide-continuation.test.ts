@@ -78,6 +78,7 @@ test.for([
   ['has its own control planes', { machines: controlPlanesOf(base.machines) }, 'trust'],
   ['has an unknown control plane', { machines: [{ name: 'other', role: 'control-plane' }] }, 'hold'],
   ['has an unknown worker', { machines: [{ name: 'other', role: 'worker' }] }, 'trust'],
+  ['has an unknown worker, and its mark cannot be read', { answers: false, machines: [{ name: 'other', role: 'worker' }] }, 'hold'],
 ] as const)('a cluster that %s', ([, shown, action]) => {
   expect(decideMovedOn([at(10), at(10)], shown).action).toBe(action);
 });
