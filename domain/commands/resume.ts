@@ -1,8 +1,8 @@
 import { defined } from '../../api/defined.ts';
 import { passHost } from '../steps/record-patch.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { operationKind } from '../state/operation-kinds.ts';
-import type { Operation, OperationDecision, OperationPhase } from '../state/operation.ts';
+import { operationKind, hasRank } from '../state/operation-kinds.ts';
+import { type Operation, type OperationDecision, type OperationPhase, isUnfinished } from '../state/operation.ts';
 import { operationServedBy, plannedOperations } from '../state/operations-of.ts';
 import { drainPhases, isDrainPhase } from '../state/phase.ts';
 import { runningSteps } from '../state/plan-parts.ts';
@@ -10,9 +10,11 @@ import type { PhaseRecord, SkippedPhase } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
 import { draining, skippablePhase } from '../steps/step-kinds.ts';
 import { abort, refuseNotBlocked } from './abort.ts';
-import { accept, refuse, type Caller, type Decision, type Refusal } from './command.ts';
+import { accept, refuse, type Caller, type Decision, type Refusal, operationFor } from './command.ts';
 import { continueOperation, withDecision } from './continue-operation.ts';
 import { touchesOwner } from '../state/scope.ts';
+import { type Machine, controlPlanesOf, isStaying, isUntouched } from '../state/machine.ts';
+import { startOperation } from '../state/accept-command.ts';
 
 /**
  * What `slipway resume` does with an operation:
@@ -45,6 +47,10 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
   }
   const isAboutRemovals = operation.phase === 'Running' || (operation.phase === 'Blocked' && running.length > 0);
   if (how === 'skip' && isAboutRemovals) return endWaits(state, operation, running, decision);
+  if (how === 'retry' && isCancelledRestore(state, operation)) {
+    const reasons = [`${operation.id} continues where it stopped`];
+    return accept(startOperation(state, { verb: operation.verb, ...operationFor(request, reasons, now) }), 'resumed', { reasons });
+  }
   if (operation.phase !== 'Blocked') return refuseNotBlocked(state, operation);
   const { id, evidence } = operation;
   const skipped = skippablePhase(operation.evidence);
@@ -63,6 +69,13 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
     reasons: how === 'skip' ? skips.map(({ phase }) => `${phase} is skipped`) : [`${id} continues where it stopped`],
     message: `cluster ${state.identity.name}: operation ${id} continues`,
   });
+}
+
+/** True for a cancelled recovery whose restored API server may already take writes, which another recovery would lose. */
+export function isCancelledRestore({ machines, health }: ClusterState, operation: Operation): boolean {
+  if (operation.phase !== 'Cancelled' || !hasRank(operation, 'recovery') || !isUnfinished(operation)) return false;
+  const isLost = ({ name }: Machine): boolean => health?.lost.some((lost) => lost.name === name) === true;
+  return controlPlanesOf(machines).some((machine) => isStaying(machine) && !isUntouched(machine) && !isLost(machine));
 }
 
 function isHeldByCheck({ holdUps = [] }: ClusterState, { phase, evidence, scope }: Operation): boolean {

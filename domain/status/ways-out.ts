@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import { resultOf } from '../commands/command.ts';
 import { refuseProtected } from '../commands/delete.ts';
 import { replace } from '../commands/replace.ts';
-import { chooseOperation, hostToSkip, resume as decideResume } from '../commands/resume.ts';
+import { chooseOperation, hostToSkip, resume as decideResume, isCancelledRestore } from '../commands/resume.ts';
 import { scale } from '../commands/scale.ts';
 import { lacksHost } from '../hosts/wait-for-host.ts';
 import { machineDownError } from '../progress/outlast-failure.ts';
@@ -93,6 +93,9 @@ export function nextForBlocked(
 /** Returns the commands that resume a cancelled or failed operation, or return to the state before it. */
 export function nextForCancelled(state: ClusterState, operation: Operation): readonly string[] {
   const cluster = state.identity.name;
+  if (isCancelledRestore(state, operation)) {
+    return [`slipway resume operation ${operation.id} --retry   (continues it; another recovery would lose what was written since)`];
+  }
   const goOn = commandsToGoOn(state, operation);
   const apply = 'slipway apply -f FILE   (the same manifest again: continues the operation)';
   if (operationKind(operation).waysOut.undo && refuseProtected(state) === undefined) {
