@@ -53,10 +53,12 @@ test('a recovery that is cancelled after its restore is continued, and keeps wha
   await ask(workflowTypes.backup, { cluster: 'sim-on', origin: 'manual', actor: 'tester' });
   const checked = await ask('checkBackup', { cluster: 'sim-on', uid });
   const { etcdRevision: _revision, bytes: _bytes, ...backup } = checked;
+  await world.hang(uid, 'waitForNode');
   const { operationId } = await send('sim-on', 'recover', { backup, survey: await ask('surveyRecovery', { ...created, backup: checked }) });
   await until('sim-on', ({ recovery }) => recovery?.restored === true);
   await send('sim-on', 'cancel', { operationId });
   const state = await untilEnded('sim-on', operationId);
+  await world.heal(uid);
   await world.write(uid, 'since');
   expect(findWaits({ state }, Date.now()).flatMap(({ next }) => next)).toEqual([expect.stringContaining(`${operationId} --retry`)]);
   const continued = await send('sim-on', 'resume', { how: 'retry', operationId });
