@@ -35,7 +35,7 @@ test('the store keeps each accepted specification with its author and reason, wh
   const request = { owner, replicas: 5, actor: 'bob@desk', reason: 'more to do' };
   expect(scale(created, request, now + 1).action).toBe('refuse');
   const rested = { ...created, operations: created.operations.map((operation) => ({ ...operation, phase: 'Succeeded' as const })) };
-  const scaled = accepted(scale(rested, request, now + 1));
+  const scaled = { ...accepted(scale(rested, request, now + 1)), version: created.version + 2 };
   const later = await openWorker(directory);
   await later.activities.recordCluster({ state: scaled, journal: [] });
   await later.activities.recordCluster({ state: scaled, journal: [] });
@@ -68,7 +68,8 @@ test('an annotation of the cluster is saved by a worker that has not seen its re
   const directory = scratchOfTest();
   const { activities, records, created } = await openWorker(directory);
   await activities.recordCluster({ state: created, journal: [] });
-  const state = accepted(annotate(created, { actor: 'ada', set: { 'slipway.dev/deletion-protection': 'true' }, remove: [] }, now));
+  const annotated = accepted(annotate(created, { actor: 'ada', set: { 'slipway.dev/deletion-protection': 'true' }, remove: [] }, now));
+  const state = { ...annotated, version: created.version + 1 };
   await (await openWorker(directory)).activities.recordCluster({ state, journal: [], after: created.version });
   expect((await records.load('uid-1'))?.desired).toEqual(state.desired);
 });
