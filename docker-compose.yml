@@ -5,13 +5,16 @@
 #
 #   npm run setup
 #   (umask 077; set -C; for name in POSTGRES STORE; do echo "SLIPWAY_${name}_PASSWORD=$(openssl rand -hex 24)"; done > .env)
-#   docker compose up --detach --wait
-#   export TEMPORAL_ADDRESS=127.0.0.1:7233 TEMPORAL_NAMESPACE=slipway
-#   npx slipway get clusters
+#   deploy/start.sh --close
+#   (umask 077; docker compose exec -T worker node dist/cli/bin.mjs user add "$USER" > temporal.toml)
+#   export TEMPORAL_CONFIG_FILE=$PWD/temporal.toml
+#   npx slipway status
 #
 # Variables, from .env or the shell:
 #   SLIPWAY_POSTGRES_PASSWORD      required: password of Temporal's database role. PostgreSQL sets it only at its first start
 #   SLIPWAY_STORE_PASSWORD         required: password of the store's database role
+#   SLIPWAY_CLOSED                 1: only the holders of a token get in. `deploy/start.sh --close` writes it to .env
+#   SLIPWAY_OPEN                   1, in its place: every user of this host may command all clusters
 #   SLIPWAY_HOST                   name of this host in the installation (default: local). Do not change it later
 #   SLIPWAY_TEMPORAL_PORT          port of Temporal (default: 7233, which `slipway up` uses too)
 #   SLIPWAY_UI_PORT                port of the Web UI (default: 8080)
@@ -26,7 +29,7 @@
 #
 # Put other variables of the workers, such as SLIPWAY_BACKUPS, into the file worker.env.
 #
-# All ports listen on 127.0.0.1 only, because this Temporal checks no credentials: every client may change every cluster.
+# All ports listen on 127.0.0.1 only. An installation from before SLIPWAY_CLOSED needs neither variable, and stays open.
 name: slipway
 
 x-temporal: &temporal
@@ -35,6 +38,33 @@ x-temporal: &temporal
   logging: &logging
     driver: json-file
     options: { max-size: 20m, max-file: '5' }
+
+x-closed: &closed
+  env_file: [{ path: 'deploy/${SLIPWAY_CLOSED:+closed}.env', required: false }]
+  volumes: ['credentials:/etc/temporal/credentials:ro']
+
+x-slipway: &slipway
+  context: .
+  # Builds the same dist/ as the npm package, so that the worker needs no writable code folder and starts without bundling.
+  dockerfile_inline: |
+    FROM node:24-bookworm-slim AS build
+    WORKDIR /opt/slipway
+    COPY package.json package-lock.json ./
+    RUN npm install --ignore-scripts --no-save --no-audit --no-fund
+    COPY . .
+    RUN npm exec --call 'node packaging/build.mjs' && npm prune --omit=dev --ignore-scripts --no-save --no-audit --no-fund
+    RUN rm -rf node_modules/node-linux-* node_modules/.bin/node
+
+    FROM node:24-bookworm-slim
+    # ping is for probes. helm needs the certificate authorities, whereas Node.js brings its own.
+    # The second line has the programs that slipway-libvirt and slipway-openstack run.
+    RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates iputils-ping \
+      libvirt-clients openssh-client xorriso python3-openstackclient && rm -rf /var/lib/apt/lists/*
+    WORKDIR /opt/slipway
+    COPY --from=build /opt/slipway/node_modules node_modules
+    COPY --from=build /opt/slipway/package.json ./
+    COPY --from=build /opt/slipway/dist dist
+    CMD ["node", "dist/workers/main.js"]
 
 services:
   postgresql:
@@ -65,6 +95,7 @@ services:
       start_period: 30s
 
   # Fails if the databases are those of Temporal 1.29 or 1.30, because Temporal must not skip a minor version.
+  # Also fails if a new installation would be open although nobody has asked for that.
   temporal-upgrade-check:
     <<: *temporal
     image: *postgres
@@ -76,12 +107,17 @@ services:
       PGHOST: postgresql
       PGUSER: temporal
       PGPASSWORD: *password
+      CHOSEN: ${SLIPWAY_CLOSED:-}${SLIPWAY_OPEN:-}
     entrypoint: ['/bin/sh', '-euc']
     command:
       - |
         case $$(psql --tuples-only --no-align --command='select curr_version from schema_version' temporal_visibility 2>/dev/null) in
           1.9 | 1.1[0-3])
             echo "Temporal's databases are too old for this version, and were left unchanged. To upgrade them, run deploy/start.sh" >&2
+            exit 1 ;;
+          '')
+            [ -z "$$CHOSEN" ] || exit 0
+            echo "Nothing was installed. Run deploy/start.sh --close, or let every user of this host in: SLIPWAY_OPEN=1 in .env" >&2
             exit 1
         esac
 
@@ -109,13 +145,44 @@ services:
           temporal-sql-tool --database "$$database" update-schema --schema-dir "/etc/temporal/schema/postgresql/v12/$${schema##*:}/versioned"
         done
 
-  temporal:
+  # Creates the server's certificate and the workers' token for a closed installation, and exits. Idempotent.
+  credentials:
     <<: *temporal
+    build: *slipway
+    restart: 'no'
+    mem_limit: 512m
+    environment:
+      CLOSED: ${SLIPWAY_CLOSED:-}
+      OPEN: ${SLIPWAY_OPEN:-}
+      SLIPWAY_HOME: /var/lib/slipway
+      TEMPORAL_ADDRESS: 127.0.0.1:${SLIPWAY_TEMPORAL_PORT:-7233}
+      TEMPORAL_NAMESPACE: slipway
+    volumes: ['slipway-home:/var/lib/slipway', 'credentials:/var/lib/slipway/credentials']
+    entrypoint: ['/bin/sh', '-euc']
+    command:
+      - |
+        if [ -n "$$CLOSED" ]; then
+          node dist/cli/bin.mjs up --write-credentials
+          # Temporal's server and tools run as user 1000. Its Web UI has another user, and needs only the certificate.
+          cd "$$SLIPWAY_HOME/credentials"
+          cp ../temporal.toml .
+          chown 1000 temporal.toml server.key token-keys.json
+          chmod a+rX . server.crt
+        elif [ -n "$$OPEN" ]; then
+          rm -f "$$SLIPWAY_HOME/temporal.toml"
+        elif [ -e "$$SLIPWAY_HOME/temporal.toml" ]; then
+          echo "This installation was closed, and .env does not say so. Run deploy/start.sh --close" >&2
+          exit 1
+        fi
+
+  temporal:
+    <<: [*temporal, *closed]
     image: temporalio/server:${SLIPWAY_TEMPORAL_VERSION:-1.32.4}
     restart: unless-stopped
     mem_limit: 4g
     depends_on:
       temporal-schema: { condition: service_completed_successfully }
+      credentials: { condition: service_completed_successfully }
     environment:
       DB: postgres12
       DB_PORT: '5432'
@@ -131,8 +198,9 @@ services:
       LOG_LEVEL: warn
       # Temporal cannot change this number after its first start.
       NUM_HISTORY_SHARDS: '512'
-    # The server exits without this file, and its image has none.
     configs:
+      - { source: temporal-closed-config, target: /etc/temporal/config/closed.yaml }
+      # The server exits without this file, and its image has none.
       - { source: temporal-dynamic-config, target: /etc/temporal/config/dynamicconfig/docker.yaml }
     ports:
       - 127.0.0.1:${SLIPWAY_TEMPORAL_PORT:-7233}:7233
@@ -146,7 +214,7 @@ services:
 
   # Creates the namespace, which keeps finished workflows for 30 days, and Slipway's search attributes. Idempotent.
   temporal-namespace:
-    <<: *temporal
+    <<: [*temporal, *closed]
     image: *temporal-tools
     restart: on-failure:10
     mem_limit: 512m
@@ -172,7 +240,7 @@ services:
         done
 
   temporal-ui:
-    <<: *temporal
+    <<: [*temporal, *closed]
     image: temporalio/ui:2.54.1
     restart: unless-stopped
     mem_limit: 256m
@@ -184,14 +252,33 @@ services:
       TEMPORAL_NOTIFY_ON_NEW_VERSION: 'false'
       TEMPORAL_DISABLE_NEWS_FETCH: 'true'
       TEMPORAL_CODEC_ENDPOINT: ${TEMPORAL_CODEC_ENDPOINT:-}
-    ports:
-      - 127.0.0.1:${SLIPWAY_UI_PORT:-8080}:8080
     healthcheck:
       test: ['CMD', 'nc', '-z', 'localhost', '8080']
       interval: 10s
       timeout: 3s
       retries: 12
       start_period: 10s
+
+  # Adds a login page to the Web UI. Neither of the two holds a token.
+  web-ui-gate:
+    <<: *temporal
+    build: *slipway
+    init: true
+    user: nobody
+    restart: unless-stopped
+    mem_limit: 256m
+    depends_on:
+      temporal-ui: { condition: service_healthy }
+    command: [node, dist/cli/bin.mjs, up, --web-ui-gate, 'http://0.0.0.0:8080', 'http://temporal-ui:8080']
+    ports:
+      - 127.0.0.1:${SLIPWAY_UI_PORT:-8080}:8080
+    read_only: true
+    healthcheck:
+      test: ['CMD', 'node', '--eval', "fetch('http://127.0.0.1:8080/login')"]
+      interval: 30s
+      timeout: 5s
+      retries: 4
+      start_period: 30s
 
   # Creates the store's role and database, sets the role's password, and exits. The first worker creates the tables.
   store-database:
@@ -218,28 +305,7 @@ services:
 
   # Runs workflows and activities, and manages the machines on this host's Docker engine.
   worker: &worker
-    build:
-      context: .
-      # Builds the same dist/ as the npm package, so that the worker needs no writable code folder and starts without bundling.
-      dockerfile_inline: |
-        FROM node:24-bookworm-slim AS build
-        WORKDIR /opt/slipway
-        COPY package.json package-lock.json ./
-        RUN npm install --ignore-scripts --no-save --no-audit --no-fund
-        COPY . .
-        RUN npm exec --call 'node packaging/build.mjs' && npm prune --omit=dev --ignore-scripts --no-save --no-audit --no-fund
-        RUN rm -rf node_modules/node-linux-* node_modules/.bin/node
-
-        FROM node:24-bookworm-slim
-        # ping is for probes. helm needs the certificate authorities, whereas Node.js brings its own.
-        # The second line has the programs that slipway-libvirt and slipway-openstack run.
-        RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates iputils-ping \
-          libvirt-clients openssh-client xorriso python3-openstackclient && rm -rf /var/lib/apt/lists/*
-        WORKDIR /opt/slipway
-        COPY --from=build /opt/slipway/node_modules node_modules
-        COPY --from=build /opt/slipway/package.json ./
-        COPY --from=build /opt/slipway/dist dist
-        CMD ["node", "dist/workers/main.js"]
+    build: *slipway
     # Temporal identifies a worker by host name and process ID, and both workers have the same process ID.
     hostname: worker
     init: true
@@ -269,6 +335,7 @@ services:
     volumes:
       # The store's key and the clusters' backups, shared by both workers.
       - slipway-home:/var/lib/slipway
+      - credentials:/var/lib/slipway/credentials
       # Scratch space of each worker: images that it saves for hosts, and snapshots that it verifies.
       - /var/cache/slipway
       - /tmp
@@ -321,9 +388,57 @@ services:
 
 configs:
   temporal-dynamic-config:
-    content: '{}'
+    # Without this, anybody could join the gossip of a closed server's services. An open server has no certificate, and ignores it.
+    content: 'system.enableRingpopTLS: [{ value: true }]'
+  # The image's own configuration cannot ask for a certificate between the services and for a token from clients.
+  temporal-closed-config:
+    content: |
+      # enable-template
+      log: { level: {{ env "LOG_LEVEL" }} }
+      persistence:
+        numHistoryShards: {{ env "NUM_HISTORY_SHARDS" }}
+        defaultStore: default
+        visibilityStore: visibility
+        datastores:
+          default:
+            sql: &sql
+              pluginName: postgres12
+              connectAddr: {{ env "POSTGRES_SEEDS" }}:{{ env "DB_PORT" }}
+              connectProtocol: tcp
+              user: {{ env "POSTGRES_USER" }}
+              password: {{ env "POSTGRES_PWD" | quote }}
+              databaseName: temporal
+              maxConns: 20
+              maxIdleConns: 20
+              maxConnLifetime: 1h
+          visibility: { sql: { <<: *sql, databaseName: temporal_visibility, maxConns: 10, maxIdleConns: 10 } }
+      global:
+        membership: { broadcastAddress: 127.0.0.1, maxJoinDuration: 30s }
+        metrics: { prometheus: { timerType: histogram, listenAddress: '0.0.0.0:9090' } }
+        tls:
+          frontend:
+            server: &server { certFile: &certificate /etc/temporal/credentials/server.crt, keyFile: /etc/temporal/credentials/server.key }
+            client: &client { serverName: slipway, rootCaFiles: [*certificate] }
+          internode: { server: { <<: *server, requireClientAuth: true, clientCaFiles: [*certificate] }, client: *client }
+        authorization:
+          authorizer: default
+          claimMapper: default
+          jwtKeyProvider: { keySourceURIs: ['file:///etc/temporal/credentials/token-keys.json'], refreshInterval: 1s }
+      services:
+        frontend: { rpc: { bindOnIP: 0.0.0.0, grpcPort: 7233, membershipPort: 6933 } }
+        history: { rpc: { bindOnIP: 127.0.0.1, grpcPort: 7234, membershipPort: 6934 } }
+        matching: { rpc: { bindOnIP: 127.0.0.1, grpcPort: 7235, membershipPort: 6935 } }
+        internal-frontend: { rpc: { bindOnIP: 127.0.0.1, grpcPort: 7236, membershipPort: 6936 } }
+        worker: { rpc: { bindOnIP: 127.0.0.1, grpcPort: 7239, membershipPort: 6939 } }
+      clusterMetadata:
+        failoverVersionIncrement: 10
+        masterClusterName: active
+        currentClusterName: active
+        clusterInformation: { active: { enabled: true, initialFailoverVersion: 1, rpcAddress: '127.0.0.1:7233' } }
+      dynamicConfigClient: { filepath: /etc/temporal/config/dynamicconfig/docker.yaml, pollInterval: 60s }
 
 volumes:
+  credentials:
   postgresql-data:
   slipway-home:
 

@@ -15,7 +15,7 @@ import type { KubeletSettings } from './kubelet-settings.ts';
 import type { LabelSelector } from './label-selector.ts';
 import type { ControlPlaneRemediation, DesiredRemediation } from './remediation.ts';
 import type { Amount, ControlPlaneRollout, DeploymentRollout } from './rollout-settings.ts';
-import type { Safeguards } from './safeguards.ts';
+import { type Safeguards, type Firewall } from './safeguards.ts';
 import type { SecretValue } from './secrets/secret-value.ts';
 import type { Taint } from './taint.ts';
 import type { MaintenanceSchedule } from './maintenance-schedule.ts';
@@ -378,6 +378,7 @@ export type DesiredCluster = {
   /** Settings that differ from Cluster Autoscaler's defaults; undefined: none. */
   readonly autoscaler?: DesiredAutoscaler;
   readonly egress?: ClusterEgress;
+  readonly firewall?: Firewall;
   readonly oidc?: OidcLogin;
   readonly mirror?: ClusterMirror;
   /** ClusterChecks, sorted by name; undefined if there are none. */

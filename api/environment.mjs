@@ -22,6 +22,11 @@ export const variables = /** @type {const} */ ({
     meaning: 'port of the Temporal server that `slipway up` starts; a server that ran before keeps its port; `--port` wins',
   },
   SLIPWAY_UI_PORT: { for: 'this host', default: '8233', meaning: 'port of its Web UI; `--ui-port` wins' },
+  SLIPWAY_OPEN: {
+    for: 'this host',
+    default: '',
+    meaning: '`1`: a new installation lets every user of this computer in, as after `slipway up --open`',
+  },
   SLIPWAY_CALL_STACKS: {
     for: 'this host',
     default: '',

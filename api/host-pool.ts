@@ -67,6 +67,7 @@ export type WantedHost = {
   readonly reinstall?: HostReinstall;
   /** Package repository of the host's SSHHostPool. */
   readonly packageRepository?: PackageRepository;
+  readonly reuseForControlPlane?: false;
   /** Content of an OpenSSH private key file; undefined if the manifest names no key. */
   readonly privateKey: SecretValue | undefined;
   /** Jump host of the host's SSHHostPool. `hostKey` may be a fingerprint. */

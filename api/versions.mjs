@@ -11,6 +11,9 @@ export const versions = Object.freeze({
   kubernetes: newestRelease,
   /** Version of Temporal's CLI, with server 1.32. If a later one changes the database's schema, adapt cli/local/temporal-database.ts. */
   temporal: 'v1.9.1',
+  /** Temporal's server and Web UI for a closed installation. The server must have the database schema of the CLI's. */
+  temporalServer: 'v1.32.4',
+  temporalUi: 'v2.54.1',
   helm: 'v4.2.0',
   /** Running clusters get a newer flannel or kube-network-policies with their next upgrade (domain/addons/flannel-images.ts). */
   flannel: 'v0.28.11',
@@ -28,6 +31,8 @@ export const versions = Object.freeze({
   probe: '1',
   /** Oldest Go that builds all programs, as containerd's go.mod requires. Set-up downloads it if the host has none that is as new. */
   go: '1.26.8',
+  /** Oldest Go that builds Temporal's server. An older go command downloads it as a module. */
+  goForTemporal: '1.26.12',
 });
 
 /**

@@ -9,6 +9,7 @@ import { runningRecord } from '../client/local/process-record.ts';
 import { repeatEarlyQueries } from '../workflows/contracts/early-queries.ts';
 import { readProcessCost, type ProcessCost } from './process-cost.ts';
 import { runCommand, type Timed } from './run-command.ts';
+import { readOwnerProfile } from '../config/temporal-config.mjs';
 
 export const thisCheckout = fileURLToPath(new URL('..', import.meta.url));
 
@@ -31,7 +32,7 @@ export async function startInstallation(
   await slipway('up', '--port', String(ports.port), '--ui-port', String(ports['ui-port']));
   // Raises gRPC's limit of 4 MiB, because one page of the workflow history of a hundred Machines exceeds it.
   const channelArgs = { 'grpc.max_receive_message_length': 64 * 2 ** 20 };
-  const connection = await Connection.connect({ address: `127.0.0.1:${ports.port}`, channelArgs });
+  const connection = await Connection.connect({ ...readOwnerProfile(env), address: `127.0.0.1:${ports.port}`, channelArgs });
   return {
     root,
     slipway,

@@ -1,5 +1,6 @@
 import { Option } from 'commander';
-import { writeData } from './terminal.ts';
+import { writeDocument } from './terminal.ts';
+import { printableJson } from '../domain/printable.ts';
 
 export const outputFormats = ['table', 'wide', 'json', 'yaml', 'name'] as const;
 export type OutputFormat = (typeof outputFormats)[number];
@@ -24,7 +25,7 @@ export function planWidth({ output }: PlanOutputFlags): number {
 
 /** Prints a command's result as JSON or YAML. Users' scripts rely on the keys, so do not rename them. */
 export async function writeValue(value: unknown, format: 'json' | 'yaml'): Promise<void> {
-  if (format === 'json') return writeData(JSON.stringify(value, undefined, 2));
+  if (format === 'json') return writeDocument(printableJson(JSON.stringify(value, undefined, 2)));
   const { stringify } = await import('yaml');
-  writeData(stringify(value, { aliasDuplicateObjects: false }));
+  writeDocument(stringify(value, { aliasDuplicateObjects: false }));
 }

@@ -1,5 +1,6 @@
 import pc from 'picocolors';
 import type { Reporter } from '../client/reporter.ts';
+import { printable } from '../domain/printable.ts';
 
 export type Colors = ReturnType<typeof pc.createColors>;
 
@@ -27,9 +28,27 @@ export function canAsk(): boolean {
   return process.stdin.isTTY && process.stderr.isTTY;
 }
 
-/** Writes data for scripts to stdout. */
+/** Writes a table, a log or other text to stdout. */
 export function writeData(text: string): void {
+  writeDocument(withOnlyColors(text, process.stdout));
+}
+
+/** Writes a manifest or another document to stdout as it is. Its format does the escaping. */
+export function writeDocument(text: string): void {
   process.stdout.write(text.endsWith('\n') ? text : `${text}\n`);
+}
+
+/** The codes of bold, dim and the colours that Slipway uses, and of their ends. */
+// oxlint-disable-next-line no-control-regex -- these are the terminal's codes
+const ownColors = /(\u001B\[(?:1|2|22|3[12369])m)/;
+
+/** Escapes all that a terminal would interpret, because any message may quote a Node, a host, a chart or a provisioner. */
+function withOnlyColors(text: string, stream: Stream): string {
+  if (!colorsFor(stream).isColorSupported) return printable(text);
+  return text
+    .split(ownColors)
+    .map((part, index) => (index % 2 === 0 ? printable(part) : part))
+    .join('');
 }
 
 /** Amount of output on stderr: only errors (-q), messages without routine progress, all messages, or also each request (-v). */
@@ -61,7 +80,7 @@ export function writeWarning(text: string): void {
 
 /** Writes a part of an error to stderr, even if -q is set. */
 export function writeProblem(text: string): void {
-  process.stderr.write(text.endsWith('\n') ? text : `${text}\n`);
+  process.stderr.write(withOnlyColors(text.endsWith('\n') ? text : `${text}\n`, process.stderr));
 }
 
 /** Writes details of a request to stderr, only if -v is set. */

@@ -12,7 +12,8 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
   'Getting started': [
     { verb: 'demo', summary: 'create a demo cluster, real or simulated, and show that it works', load: () => import('./commands/demo.ts') },
     { verb: 'setup', summary: 'install or build what this host lacks: Docker, images, tools', load: () => import('./commands/setup.ts') },
-    { verb: 'up', summary: "start Temporal's dev server and a worker here", load: () => import('./commands/up.ts') },
+    { verb: 'up', summary: "start Temporal's server and a worker here", load: () => import('./commands/up.ts') },
+    { verb: 'user', summary: 'let another user of this computer in, also to read only', load: () => import('./commands/user.ts') },
     { verb: 'down', summary: 'stop what `up` started', load: () => import('./commands/down.ts') },
     {
       verb: 'status',

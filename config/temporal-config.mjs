@@ -1,19 +1,44 @@
 // @ts-check
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { loadClientConnectConfig } from '@temporalio/envconfig';
 import { readVariable } from '../api/environment.mjs';
+import { ownerProfilePath } from './tool-paths.mjs';
 
 /** Largest file with a token or keys, in bytes. */
 const largestFile = 64 * 1024;
 
 /**
- * Reads how to connect to Temporal: its own configuration, and the token of SLIPWAY_TEMPORAL_TOKEN_FILE. Each call reads
- * the files again.
+ * Reads how to connect to Temporal: its own configuration, the token of SLIPWAY_TEMPORAL_TOKEN_FILE, and for the closed server of this
+ * installation the owner's credentials. Each call reads the files again.
+ * @param {string} [address] the server, if Temporal's configuration names none
  * @returns {ReturnType<typeof loadClientConnectConfig>}
  */
-export function loadTemporalConfig() {
-  const config = loadProfile();
+export function loadTemporalConfig(address) {
+  const config = withTokenFile(loadProfile());
+  const { address: named, ...given } = config.connectionOptions;
+  const own = readOwnerProfile();
+  if (own === undefined) return config;
+  // The owner may select this profile for Temporal's CLI. `slipway up` must then still start the server.
+  const isOwn = given.apiKey === own.apiKey && !process.env['TEMPORAL_ADDRESS'];
+  if (isOwn && address === undefined) return { ...config, connectionOptions: given };
+  const isOwnServer = (named ?? address)?.replace(/^localhost:/, '127.0.0.1:') === own.address;
+  if (!isOwnServer || (named !== undefined && given.apiKey !== undefined)) return config;
+  return { ...config, connectionOptions: { ...given, ...own } };
+}
+
+/**
+ * Returns address, token and certificate of this installation's server; undefined unless that is closed and this user can read them.
+ * @param {NodeJS.ProcessEnv} [env]
+ */
+export function readOwnerProfile(env = process.env) {
+  const path = ownerProfilePath(env);
+  if (!existsSync(path)) return undefined;
+  return loadClientConnectConfig({ configSource: { path }, profile: 'default', disableEnv: true }).connectionOptions;
+}
+
+/** @param {ReturnType<typeof loadClientConnectConfig>} config */
+function withTokenFile(config) {
   if (config.connectionOptions.address?.includes('@')) {
     throw new Error('the address must not hold a login: write HOST:PORT, and set TEMPORAL_API_KEY');
   }

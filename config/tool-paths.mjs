@@ -24,6 +24,14 @@ export function slipwayHome(env = process.env) {
   return chosen ? resolve(chosen) : join(homedir(), '.slipway');
 }
 
+/**
+ * Returns the file with which the owner's commands, workers and Temporal's CLI connect to a closed installation.
+ * @param {NodeJS.ProcessEnv} [env]
+ */
+export function ownerProfilePath(env = process.env) {
+  return join(slipwayHome(env), 'temporal.toml');
+}
+
 /** Size in bytes above which a log in `SLIPWAY_HOME/logs` is rotated. */
 export const LOG_KEPT_BYTES = 20 * 1024 * 1024;
 
@@ -55,7 +63,7 @@ export function softwareDir(env = process.env) {
 /** The programs that the CLI and the worker run on this host. */
 export const hostTools = /** @type {const} */ (['kubectl', 'temporal', 'helm', 'etcd', 'etcdctl', 'etcdutl']);
 
-/** @typedef {typeof hostTools[number] | 'kubeadm' | 'kube-apiserver'} ToolName */
+/** @typedef {typeof hostTools[number] | 'kubeadm' | 'kube-apiserver' | 'temporal-server' | 'ui-server'} ToolName */
 
 /**
  * Returns the absolute path at which set-up installs a tool for this host. Does not check that the file exists.
@@ -75,6 +83,8 @@ export function toolPath(name, { kubernetesVersion = versions.kubernetes, env = 
  */
 function toolPart(name, kubernetesVersion) {
   if (name === 'temporal' || name === 'helm') return { part: name, version: versions[name] };
+  if (name === 'temporal-server') return { part: name, version: versions.temporalServer };
+  if (name === 'ui-server') return { part: name, version: versions.temporalUi };
   if (name === 'kubectl') return { part: 'kubectl', version: kubernetesVersion };
   if (name === 'kubeadm' || name === 'kube-apiserver') return { part: 'kubernetes', version: kubernetesVersion };
   return { part: 'etcd', version: releaseOf(kubernetesVersion).etcd };

@@ -14,8 +14,10 @@ docker compose stop worker second-worker temporal
 for database in temporal temporal_visibility slipway; do
   docker compose exec -T postgresql pg_dump --username=temporal --format=custom "$database" > "$folder/$database.dump"
 done
-docker compose run --rm --no-deps -T worker tar --directory=/var/lib/slipway --create --exclude=./keys . > "$folder/home.tar"
-docker compose run --rm --no-deps -T worker tar --directory=/var/lib/slipway --create keys > "$folder/keys.part"
+docker compose run --rm --no-deps -T worker tar --directory=/var/lib/slipway --create --exclude=./keys --exclude=./credentials \
+  --exclude=./temporal.toml . > "$folder/home.tar"
+docker compose run --rm --no-deps -T worker sh -c 'cd /var/lib/slipway && tar --create keys credentials $(ls temporal.toml 2>/dev/null)' \
+  > "$folder/keys.part"
 # restore.sh needs keys.tar, so it refuses a backup that was interrupted.
 mv "$folder/keys.part" "$folder/keys.tar"
 echo "Saved to $folder. Keep keys.tar apart from the other files: it decrypts the store's secrets." >&2

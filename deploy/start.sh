@@ -1,12 +1,14 @@
 #!/bin/sh
 # Starts docker-compose.yml and waits until it is healthy. Takes the databases of Temporal 1.29 or 1.30 through each later minor version first.
+# With --close, only the holders of a token get in from then on.
 set -eu
+case $* in '' | --close) ;; *) echo "usage: $0 [--close]" >&2; exit 2 ;; esac
 cd "$(dirname "$0")/.."
 
 # The container counts as healthy once its port is open, also if the server then fails to start.
 wait_for_temporal() {
   for attempt in $(seq 20); do
-    docker compose run --rm --no-deps -T --entrypoint temporal temporal-namespace operator cluster health >/dev/null 2>&1 && return
+    SLIPWAY_CLOSED= docker compose run --rm --no-deps -T --entrypoint temporal temporal-namespace operator cluster health >/dev/null 2>&1 && return
     sleep 10
   done
   echo "Temporal $1 does not answer, so the upgrade stops at this version. See: docker compose logs temporal. Then run deploy/start.sh again." >&2
@@ -26,10 +28,15 @@ for version in $versions; do
   seconds=${SLIPWAY_TEMPORAL_UPGRADE_SECONDS:-600}
   echo "Upgrading Temporal to $version. It then runs for $seconds seconds, to load every shard." >&2
   SLIPWAY_TEMPORAL_VERSION=$version docker compose run --rm --no-deps -T temporal-schema
-  SLIPWAY_TEMPORAL_VERSION=$version docker compose up --detach --wait --no-deps temporal
+  SLIPWAY_CLOSED= SLIPWAY_TEMPORAL_VERSION=$version docker compose up --detach --wait --no-deps temporal
   wait_for_temporal "$version"
   sleep "$seconds"
 done
+
+if [ $# -eq 1 ] && ! grep -qs '^SLIPWAY_CLOSED=1' .env; then
+  printf '\nSLIPWAY_CLOSED=1\n' >> .env
+  echo 'Closing the installation. Each user needs a token: docker compose exec -T worker node dist/cli/bin.mjs user add NAME' >&2
+fi
 
 # While a restarted Temporal loads its shards, a worker may exit. Docker restarts it, but Compose stops waiting, so this loop asks again.
 for attempt in 1 2 3 4 5; do

@@ -7,7 +7,7 @@ import { isCheckout } from '../config/checkout.mjs';
 import { platformOf } from '../config/tool-paths.mjs';
 import { exitCodes, SetupProblem, withFlags } from './problems.mjs';
 
-/** What set-up can install. The tools are Temporal, kubectl and etcd. The worker asks for helm when it first needs it, kube-apiserver opens backups, and only tests need the rest. */
+/** What set-up can install. The tools are Temporal's CLI, kubectl and etcd. The server is Temporal's, with its Web UI. The worker asks for helm when it first needs it, kube-apiserver opens backups, and only tests need the rest. */
 export const scopes = /** @type {const} */ ([
   'packages',
   'tools',
@@ -15,13 +15,14 @@ export const scopes = /** @type {const} */ ([
   'image',
   'hosts',
   'temporal',
+  'server',
   'helm',
   'kube-apiserver',
   'postgresql',
   'shellcheck',
   'browser',
 ]);
-const usual = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'hosts']);
+const usual = /** @type {const} */ (['packages', 'tools', 'server', 'docker', 'image', 'hosts']);
 
 /** @typedef {typeof scopes[number]} Scope */
 
@@ -36,7 +37,7 @@ const usual = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'ho
  * @property {readonly import('../api/versions.mjs').Software[]} software the software files for hosts that are needed
  */
 
-export const usage = `Prepares this host for Slipway: packages, Docker, the machine image, the software for hosts, Temporal's CLI, kubectl, etcd.
+export const usage = `Prepares this host for Slipway: packages, Docker, the machine image, the software for hosts, Temporal, kubectl, etcd.
 
 usage: ${withFlags} [flags]
 
@@ -45,7 +46,8 @@ usage: ${withFlags} [flags]
   --kubernetes-version VERSION  the machines' version (default ${versions.kubernetes}); may be given several times,
                                 as for an upgrade over several minor versions
   --arch ARCH                   the hosts' architecture, amd64 or arm64 (default: this host's); may be given twice
-  --for-demo                    only what the demo needs: no software for hosts, no node-problem-detector
+  --for-demo                    only what the demo needs: no software for hosts, no node-problem-detector,
+                                and Temporal's server only with --only server, and if it can be downloaded
   --for-tests                   also what Slipway's own tests need: PostgreSQL, ShellCheck, and machines of ${releaseBefore} to upgrade;
                                 with SLIPWAY_TEST_FULL=1 machines of every minor version, and a browser for the Web UI
   -h, --help
@@ -81,6 +83,8 @@ export function parseSetupArguments(argv, env = process.env) {
     const isFull = forTests && env['SLIPWAY_TEST_FULL'] === '1';
     if (forTests) only.add('postgresql').add('shellcheck');
     if (isFull) only.add('browser');
+    // The demo and the tests do without Temporal's server where it would have to be compiled. `slipway demo` asks for it by name.
+    if (values.only.length === 0 && (values['for-demo'] || forTests)) only.delete('server');
     const tested = isFull ? knownReleases : forTests ? [releaseBefore] : [];
     const otherVersions = [...new Set([...others, ...(only.has('image') ? tested : [])])].filter(
       (release) => release !== kubernetesVersion,

@@ -42,7 +42,11 @@ export async function buildFromModules({ part, build, sources, go, work, log, de
   await rm(work, { recursive: true, force: true });
   await mkdir(work, { recursive: true });
   const { cLibrary } = build;
-  const env = { ...goEnvironment(part.platform), ...(cLibrary === undefined ? {} : await provideC({ part, cLibrary, work, log })) };
+  const env = {
+    ...goEnvironment(part.platform),
+    ...(build.set.go === undefined ? {} : { GOTOOLCHAIN: 'auto' }),
+    ...(cLibrary === undefined ? {} : await provideC({ part, cLibrary, work, log })),
+  };
   const packages = Object.values(build.packages);
   const programs = packages.map((path) => path.replace(/^\./, moduleName(part)));
   const run = (/** @type {readonly string[]} */ args, /** @type {(line: string) => void} */ onLine = () => undefined) =>
@@ -106,14 +110,14 @@ export async function buildFromSource({ part, from, go, work, log }) {
  * @param {{part: Pick<Part, 'name'>, build: ModuleBuild, libraries?: readonly Library[]}} wanted
  */
 export function renderGoMod({ part, build, libraries = [] }) {
-  const { modules, pins = {}, behavesAs } = build.set;
+  const { modules, pins = {}, go = versions.go, behavesAs } = build.set;
   const versioned = Object.entries({ ...modules, ...pins, ...Object.fromEntries(libraries.map(({ path, version }) => [path, version])) });
   // Requires Kubernetes' staging libraries (k8s.io/api and so on) explicitly, so that every program is built from the same set of modules.
   const required = [...Object.keys(modules), ...libraries.filter(({ beside }) => beside).map(({ path }) => path)];
   const tools = build.main === undefined ? Object.values(build.packages) : [];
   return [
     `module ${moduleName(part)}`,
-    `go ${versions.go}`,
+    `go ${go}`,
     ...(behavesAs === undefined ? [] : [`godebug default=${behavesAs}`]),
     ...versioned.filter(([path]) => required.includes(path)).map(([path, version]) => `require ${path} ${version}`),
     ...tools.map((path) => `tool ${path}`),

@@ -71,7 +71,7 @@ export async function provideGo(detail = () => undefined) {
 function downloadedGo(args, options) {
   const folder = join(cacheDir(), 'go');
   const caches = { GOPATH: folder, GOMODCACHE: join(folder, 'modules'), GOCACHE: join(folder, 'builds'), GOFLAGS: '-modcacherw' };
-  const env = { ...options.env, ...caches, GOROOT: downloadedRoot(), GOTOOLCHAIN: 'local' };
+  const env = { GOTOOLCHAIN: 'local', ...options.env, ...caches, GOROOT: downloadedRoot() };
   return runCommand(join(downloadedRoot(), 'bin', 'go'), args, { ...options, env });
 }
 

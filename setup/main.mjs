@@ -14,7 +14,9 @@ import { endAllCommands } from './run-command.mjs';
 import { runSteps } from './run-steps.mjs';
 import { planSteps, removeLeftWork } from './steps.mjs';
 import { isComplete, survey } from './survey.mjs';
-import { cacheDir } from '../config/tool-paths.mjs';
+import { cacheDir, platformOf } from '../config/tool-paths.mjs';
+import { serverParts } from './part-companions.mjs';
+import { chooseSource, isPresent } from './part-sources.mjs';
 
 /** Milliseconds to wait for the lock that another set-up holds. A first set-up can take this long on two cores. */
 const lockWaitMs = 60 * 60_000;
@@ -22,6 +24,15 @@ const lockWaitMs = 60 * 60_000;
 /** @param {number} holder */
 function onWait(holder) {
   process.stderr.write(`set-up: waiting for another set-up (process ${holder})\n`);
+}
+
+async function mustCompileServer() {
+  const choices = await Promise.all(
+    serverParts(platformOf())
+      .filter((part) => !isPresent(part))
+      .map(chooseSource),
+  );
+  return choices.some(({ source }) => source === 'build');
 }
 
 /** @param {readonly string[]} argv */
@@ -33,6 +44,7 @@ async function main(argv) {
   }
   checkSystem({ platform: process.platform, arch: process.arch, node: process.versions.node });
   const started = performance.now();
+  if (wanted.forDemo && wanted.only.has('server') && (await mustCompileServer())) return exitCodes.incomplete;
   const ofEachVersion = new Set([...wanted.only].filter((scope) => scope === 'image' || scope === 'tools'));
   /** @type {readonly import('./survey.mjs').Target[]} */
   const targets = [

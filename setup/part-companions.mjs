@@ -229,6 +229,33 @@ export function temporalPart(platform) {
 }
 
 /**
+ * Returns Temporal's server and Web UI, which a closed installation runs instead of the development server.
+ * @param {string} platform
+ * @returns {Part[]}
+ */
+export function serverParts(platform) {
+  const programs = [
+    { name: 'temporal-server', version: versions.temporalServer, project: 'temporal', module: 'go.temporal.io/server' },
+    { name: 'ui-server', version: versions.temporalUi, project: 'ui-server', module: 'github.com/temporalio/ui-server/v2' },
+  ];
+  return programs.map(({ name, version, project, module }) => {
+    const at = `https://github.com/temporalio/${project}/releases/download/${version}`;
+    const prefix = `${project}_${version.slice(1)}`;
+    const url = `${at}/${prefix}_${platform.replace('-', '_')}.tar.gz`;
+    const checksumUrl = `${at}/${project === 'temporal' ? '' : `${prefix}_`}checksums.txt`;
+    const set = { modules: { [module]: version }, go: versions.goForTemporal };
+    return {
+      name,
+      version,
+      platform,
+      programs: [name],
+      released: [{ url, checksumUrl, programs: { [name]: name } }],
+      build: { set, packages: { [name]: `${module}/cmd/server` }, linkerFlags: slim },
+    };
+  });
+}
+
+/**
  * @param {string} platform
  * @returns {Part}
  */

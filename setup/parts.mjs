@@ -11,6 +11,7 @@ import {
   helmPart,
   networkPoliciesPart,
   problemDetectorPart,
+  serverParts,
   temporalPart,
 } from './part-companions.mjs';
 import { kubectlPart, kubernetesPart, apiServerPart } from './part-kubernetes.mjs';
@@ -102,6 +103,7 @@ export function softwareParts(wanted) {
 export function hostParts({ release, platform }) {
   return [
     temporalPart(platform),
+    ...serverParts(platform),
     kubectlPart(release, platform),
     etcdPart(release, platform),
     helmPart(platform),

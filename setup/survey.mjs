@@ -56,13 +56,15 @@ export async function survey({ only, forDemo, kubernetesVersion, hostsArch }) {
     engineNeeded ? engineState() : undefined,
   ]);
   // The worker asks for helm when it needs it, and the demo verifies no backup.
-  const later = ['helm', 'kubernetes', ...(forDemo ? ['etcd'] : [])];
+  const server = ['temporal-server', 'ui-server'];
+  const later = ['helm', 'kubernetes', ...server, ...(forDemo ? ['etcd'] : [])];
   const tools = describeParts(
     hostParts({ release, platform: platformOf() }).filter(({ name }) =>
       [...only].some(
         (scope) =>
           scope === name ||
           (scope === 'kube-apiserver' && ['etcd', 'kubernetes'].includes(name)) ||
+          (scope === 'server' && server.includes(name)) ||
           (scope === 'tools' && !later.includes(name)),
       ),
     ),

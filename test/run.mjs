@@ -49,6 +49,8 @@ const e2e = (name, without) => vitest('e2e', { name: `e2e ${name}`, without });
 /** Runs a program with a low priority. Each check has its own session, and Linux schedules sessions by the niceness of their autogroup. */
 const lowPriority = ['sh', '-c', '{ echo 10 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 10 "$@"', 'sh'];
 
+const withServer = ['sh', '-c', 'node setup/main.mjs --only server && exec "$@"', 'sh'];
+
 /** The type checker and the linter are Go programs, which need less CPU time if they collect garbage less often. */
 const collectLess = ['env', 'GOGC=300'];
 
@@ -67,7 +69,7 @@ const withoutClusters = [
 /** @type {readonly Check[]} */
 const slow = [
   under(vitest('workflow', { name: 'plain-worker' }), ['env', 'SLIPWAY_TEST_FULL=', 'SLIPWAY_TEST_PLAIN_WORKER=1']),
-  ...Object.entries(slowParts).map(([name, paths]) => tests(name, paths)),
+  ...Object.entries(slowParts).map(([name, paths]) => under(tests(name, paths), name === 'closed' ? withServer : [])),
   // The second half of 500 random stories, because a part takes at most 40 minutes.
   tests('stories again', slowParts.stories),
 ];

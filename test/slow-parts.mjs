@@ -25,6 +25,8 @@ export const slowParts = {
     'temporal-upgrade',
     'ssh/',
   ),
+  // Compiles Temporal's server if it is missing. The tests of test/e2e then use closed installations.
+  closed: [...full('closed'), ...inFolder('test/e2e')('in-memory', 'take-over', 'life')],
   docker: full('docker/', 'seams', 'two-engines'),
   'first-run': full('first-run/'),
   clouds: full('alibaba-ecs', 'ec2', 'oss'),
@@ -67,6 +69,7 @@ export const slowParts = {
   'hosts-recovery': full('hosts/recover-one', 'hosts/recover-three'),
   'hosts-care': full('hosts/patch', 'hosts/certificates', 'hosts/probes', 'hosts/new-address', 'hosts/adopt-kubeadm'),
   'hosts-adopt': full('hosts/adopt-from-backup', 'hosts/release'),
+  'hosts-confined': full('hosts/confined'),
   'hosts-network': full('hosts/egress', 'hosts/jump-host', 'hosts/two-networks'),
   'hosts-endpoint': full('hosts/load-balancer', 'hosts/kube-vip', 'hosts/replace-load-balancer'),
   'hosts-pools': full('hosts/provisioner', 'hosts/recover-pool', 'hosts/autoscaler', 'hosts/cloud-controller'),

@@ -180,7 +180,13 @@ export async function composeActivities(
     describe: async () => {
       const described = await describeEngine(docker);
       const isSpared = described.dockerVersion === undefined && (await usesOnlyHosts(hosts.inventory, store));
-      return { ...described, ...(isSpared && { needsNoDocker: true }), dockerEndpoint: engine, workerVersion };
+      return {
+        ...described,
+        ...(isSpared && { needsNoDocker: true }),
+        ...defined({ webUi: config.webUi }),
+        dockerEndpoint: engine,
+        workerVersion,
+      };
     },
   });
   const prober = createProber({ ...hosts, records, now });
@@ -210,6 +216,8 @@ export async function composeActivities(
           forgetNode,
           signal,
           warn,
+          listFirewalled: async () =>
+            (await records.list()).flatMap(({ identity, desired, work }) => (desired.firewall && !work?.movedOn ? identity : [])),
           mayClean: async () => (await records.list()).every(({ work }) => !work?.movedOn),
         }),
         keepPoolsStarted({

@@ -3,6 +3,7 @@ import { DefaultLogger, type LogEntry } from '@temporalio/worker';
 import pino from 'pino';
 import { defined } from '../api/defined.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
+import { printableJson } from '../domain/printable.ts';
 
 const methods = { TRACE: 'trace', DEBUG: 'debug', INFO: 'info', WARN: 'warn', ERROR: 'error' } as const;
 
@@ -26,7 +27,8 @@ export function droppingLines(stream: Writable): pino.DestinationStream {
   let dropped = 0;
   stream.on('error', () => undefined);
   return {
-    write(line) {
+    write(given) {
+      const line = printableJson(given);
       if (stream.writableLength > MOST_WAITING_BYTES) return void (dropped += 1);
       const before = dropped;
       dropped = 0;

@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { LOG_KEPT_BYTES } from '../config/tool-paths.mjs';
 
 /** Logs of the processes that `slipway up` starts. The service's log needs no rotation, because each start replaces it. */
-const logs = ['worker.log', 'temporal.log', 'simulator.log'];
+const logs = ['worker.log', 'temporal.log', 'web-ui.log', 'simulator.log'];
 
 /** Rotates the logs in `folder` until the signal aborts. The worker does that for all local processes, because the service is optional. */
 export async function keepRotatingLogs(

@@ -19,17 +19,19 @@ export async function connectTemporal() {
   const { logger } = Runtime.instance();
 
   const renew = async (workers: readonly Worker[]): Promise<void> => {
-    const { apiKey, tls } = loadTemporalConfig().connectionOptions;
+    const { address: _, ...renewed } = loadTemporalConfig().connectionOptions;
+    const { apiKey, tls } = renewed;
     if (apiKey !== undefined && apiKey !== current.options.apiKey) {
       current.client.setApiKey(apiKey);
       await current.native.setApiKey(apiKey);
       current = { ...current, options: { ...current.options, apiKey } };
       logger.info('the worker uses a new token for Temporal');
     }
-    if (tls === undefined || isDeepStrictEqual(tls, current.options.tls)) return;
+    if (isDeepStrictEqual(tls, current.options.tls)) return;
     // Opens new connections with the renewed certificates, because a connection keeps its old ones and cannot reconnect once they expire.
+    // This also takes the worker along when its installation is closed or opened.
     const before = current;
-    current = await connectPair({ ...before.options, tls });
+    current = await connectPair({ ...before.options, ...renewed });
     for (const worker of workers) worker.connection = current.native;
     setTimeout(() => void closePair(before).catch(() => undefined), LINGER_MS).unref();
     logger.info('the worker uses new certificates for Temporal');

@@ -30,6 +30,7 @@ export { rotateSecretsKey } from './steps/rotate-secrets-key.ts';
 export { installRelease, uninstallRelease } from './steps/helm-releases.ts';
 export { configureDetector } from './steps/configure-detector.ts';
 export { configureEgress } from './steps/configure-egress.ts';
+export { configureFirewall } from './steps/configure-firewall.ts';
 export { configureLogin } from './steps/configure-login.ts';
 export { issueKubeconfig, revokeKubeconfig } from './requests/kubeconfigs.ts';
 export { deleteCluster, releaseCluster } from './steps/delete-cluster.ts';

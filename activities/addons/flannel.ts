@@ -18,7 +18,7 @@ export function flannelObjects(request: {
   readonly usesNodeAddress?: boolean;
 }): readonly DeliveredObject[] {
   const role = request.policiesImage === undefined ? clusterRole : { ...clusterRole, rules: [...clusterRole.rules, ...policyRules] };
-  return [namespace, serviceAccount, role, clusterRoleBinding, configMap(request.podCIDR), flannelDaemonSet(request)];
+  return [...ownNodePolicy, namespace, serviceAccount, role, clusterRoleBinding, configMap(request.podCIDR), flannelDaemonSet(request)];
 }
 
 const name = 'flannel';
@@ -59,6 +59,43 @@ const clusterRoleBinding = {
   roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name },
   subjects: [{ kind: 'ServiceAccount', name, ...inNamespace }],
 };
+
+const policyName = 'slipway-flannel-own-node';
+const sameField = (field: string): string => `object.metadata.?${field} == oldObject.metadata.?${field}`;
+
+/**
+ * Confines flannel's token, which lies on every Node, to the Node of its Pod. RBAC cannot say that. A patch of a Node's status also
+ * changes its metadata, and a kubelet may not choose its own role, pool or owner either.
+ */
+export const ownNodePolicy = [
+  {
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind: 'ValidatingAdmissionPolicy',
+    metadata: { name: policyName },
+    spec: {
+      matchConstraints: { resourceRules: [{ apiGroups: [''], apiVersions: ['*'], operations: ['UPDATE'], resources: ['nodes/status'] }] },
+      matchConditions: [
+        { name: 'flannel', expression: `request.userInfo.username == "system:serviceaccount:${inNamespace.namespace}:${name}"` },
+      ],
+      validations: [
+        {
+          expression: 'request.userInfo.?extra[?"authentication.kubernetes.io/node-name"].orValue([]) == [object.metadata.name]',
+          message: 'flannel may change only the Node on which it runs',
+        },
+        {
+          expression: ['labels', 'ownerReferences', 'finalizers'].map(sameField).join(' && '),
+          message: "flannel may not change a Node's labels, owners or finalizers",
+        },
+      ],
+    },
+  },
+  {
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind: 'ValidatingAdmissionPolicyBinding',
+    metadata: { name: policyName },
+    spec: { policyName, validationActions: ['Deny'] },
+  },
+];
 
 function configMap(podCIDR: string) {
   const network = { Network: podCIDR, EnableNFTables: false, Backend: { Type: 'vxlan' } };

@@ -55,7 +55,10 @@ export async function checkHosts(
         return { ...entry, host: { ...entry.host, findings: 'failure' in look ? [look.failure] : [] } };
       }
       const between = reached.flatMap(({ host, ...finding }) => (host === name ? [finding] : []));
-      const facts = 'failure' in look ? undefined : summarizeFacts(look.facts, now());
+      const reported = 'failure' in look ? undefined : summarizeFacts(look.facts, now());
+      // Certificates and firewalls trust the address of a host in use, so only `host add` changes it.
+      const inUse = entry.claim && entry.host.facts?.nodeAddress;
+      const facts = reported && { ...reported, nodeAddress: inUse ?? reported.nodeAddress };
       const ofTunnel =
         facts && hasSecondNetwork({ ...entry.host, facts })
           ? await checkTunnel(

@@ -18,6 +18,8 @@ import { HostInUseError } from './errors.ts';
 import { PoolInUseError } from '../provisioner/errors.ts';
 import { discardHost, removeUnknown } from '../provisioner/order-hosts.ts';
 import { admitReinstalled, giveUpReinstall, runReinstall } from './reinstall-host.ts';
+import { projectHosts, withComingHosts, type ComingHost, type HostTurn, type ProjectedHosts } from '../../domain/hosts/project-hosts.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
 export function createInventoryActivities(deps: {
@@ -35,6 +37,21 @@ export function createInventoryActivities(deps: {
     async listHosts({ names }: { readonly names?: readonly string[] }): Promise<readonly HostEntry[]> {
       const entries = await (names === undefined ? inventory.list() : Promise.all(names.map((name) => inventory.find(name))));
       return entries.map(withoutCommands);
+    },
+
+    /** Predicts the hosts of a plan's new Machines. `reserved` names the hosts of the cluster's load balancer. */
+    async previewHosts(request: {
+      readonly cluster: ClusterIdentity;
+      readonly turns: readonly HostTurn[];
+      readonly comingHosts: readonly ComingHost[];
+      readonly reserved: readonly string[];
+    }): Promise<ProjectedHosts> {
+      const entries = withComingHosts(await inventory.list(), request.comingHosts);
+      return projectHosts(
+        request.cluster,
+        request.turns,
+        entries.filter(({ host }) => !request.reserved.includes(host.name)),
+      );
     },
 
     /** `key` is the SSH private key for logging in to the host, and `jumpKey` that for its jump host. Both are sealed to the installation's key. */

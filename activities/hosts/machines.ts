@@ -7,7 +7,7 @@ import { installTools } from '../../domain/hosts/system/linux.ts';
 import { SshJumpHostError } from '../ssh/errors.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { hostTarget } from './host-target.ts';
-import type { Host, HostEntry } from '../../domain/hosts/host.ts';
+import { type Host, type HostEntry, afterUse } from '../../domain/hosts/host.ts';
 import {
   installRevision,
   installScript,
@@ -34,6 +34,7 @@ import { answers, answerTimeoutMs, createRunOnHost, createSendToHost, findArchit
 import type { HostSoftware, SoftwareFile } from './software.ts';
 import { discardHost } from '../provisioner/order-hosts.ts';
 import { lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
+import { createHostFirewall } from './firewall.ts';
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
@@ -62,6 +63,7 @@ export function createHostMachines(
     if (reason !== undefined && host.quarantined?.reinstall === undefined) {
       await setQuarantine(inventory, host.name, { at: now(), actor: quarantineActor, reason, ...defined({ was }) });
     }
+    await inventory.update(host.name, (before) => afterUse(before, claim));
     await inventory.release(host.name, claim);
   };
 
@@ -77,6 +79,7 @@ export function createHostMachines(
 
   return {
     release,
+    setFirewall: createHostFirewall(deps),
     async ensure(request, signal) {
       const { cluster, machine, machineUid, role, owner, version, failureDomain, address, sshPort, ssh, sshAuthorizedKey } = request;
       if (await deps.isDeleted(cluster.uid)) {

@@ -5,6 +5,9 @@ import type { HostDeps } from './inventory.ts';
 import { lookAtUsedHosts } from './look-at-used-hosts.ts';
 import { switchOnAgain } from './power.ts';
 import { beingCleaned, endQuarantine, quarantineActor, type ForgetNode } from './quarantine.ts';
+import { admitHosts } from './firewall.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { untilAllEnded } from '../runtime/until-all-ended.ts';
 
 type Deps = HostDeps & {
   readonly forgetNode: ForgetNode;
@@ -12,11 +15,13 @@ type Deps = HostDeps & {
   readonly everyMs?: number;
   /** False while the inventory may be an older copy, in which a host that serves again is still in quarantine. */
   readonly mayClean?: () => Promise<boolean>;
+  /** Lists the clusters whose hosts have a firewall, and whose state is known to be current. */
+  readonly listFirewalled?: () => Promise<readonly ClusterIdentity[]>;
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
 };
 
 /**
- * Periodically checks the hosts in use, and cleans and releases hosts that Slipway quarantined because they were unreachable when their
+ * Periodically checks the hosts in use and their firewalls, and cleans and releases hosts that Slipway quarantined because they were unreachable when their
  * Machine was removed. When such a host returns, its kubelet registers the old Node again. Quarantines set by users stay.
  */
 export async function maintainHosts(deps: Deps): Promise<void> {
@@ -27,7 +32,8 @@ export async function maintainHosts(deps: Deps): Promise<void> {
     try {
       const waiting = (await inventory.list()).filter(isWaiting);
       const due = waiting.length > 0 && (await deps.mayClean?.()) === false ? [] : waiting;
-      await Promise.all([...due.map((entry) => tend(deps, entry)), lookAtUsedHosts(deps, signal)]);
+      const admitting = ((await deps.listFirewalled?.()) ?? []).map((cluster) => admitHosts(deps, cluster, signal));
+      await untilAllEnded([...due.map((entry) => tend(deps, entry)), lookAtUsedHosts(deps, signal), ...admitting]);
     } catch (error) {
       if (!signal.aborted) warn('the periodic check of hosts failed', { reason: String(error) });
     }

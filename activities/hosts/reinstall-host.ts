@@ -80,7 +80,7 @@ export async function giveUpReinstall({ inventory, now }: Deps, name: string, re
 function withNewSystem(host: Host, publicKey: string, now: number): Host {
   if (hasHadKey(host, publicKey)) return host;
   const formerHostKeys = [...(host.formerHostKeys ?? []), sshFingerprint(host.hostKey)];
-  return { ...host, hostKey: publicKey.split(' ', 2).join(' '), formerHostKeys, reinstalledAt: now };
+  return { ...host, hostKey: publicKey.split(' ', 2).join(' '), formerHostKeys, formerUses: [], reinstalledAt: now };
 }
 
 function publicKeyOf(privateKey: string): string {

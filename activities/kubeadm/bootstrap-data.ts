@@ -62,7 +62,7 @@ export function createBootstrapDataWriter({ bootstrapper, secrets, credentials, 
     files.push({ path: kubeadmConfigPath, content: config, mode: '0600' });
     if (role !== 'init') {
       const server = `https://${clusterEndpoint(allocation, desired.network.apiServerPort)}`;
-      const content = await credentials.bootstrapKubeconfig(cluster.uid, { server, ttlMinutes: credentialMinutes });
+      const content = await credentials.bootstrapKubeconfig(cluster.uid, { server, node: machine.name, ttlMinutes: credentialMinutes });
       files.push({ path: discoveryPath, content, mode: '0600' });
     }
     await bootstrapper.writeBootstrapData(sshTarget(task), { role, files }, cancellationSignal());

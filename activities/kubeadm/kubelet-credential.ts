@@ -11,6 +11,10 @@ export async function writeKubeletCredential(
   task: MachineTask,
   endpoint: string,
 ): Promise<void> {
-  const content = await credentials.bootstrapKubeconfig(task.cluster.uid, { server: `https://${endpoint}`, ttlMinutes: credentialMinutes });
+  const content = await credentials.bootstrapKubeconfig(task.cluster.uid, {
+    server: `https://${endpoint}`,
+    node: task.machine.name,
+    ttlMinutes: credentialMinutes,
+  });
   await bootstrapper.writeFile(sshTarget(task), { path: kubeletBootstrapPath, content, mode: '0600' }, cancellationSignal());
 }

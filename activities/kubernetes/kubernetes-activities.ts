@@ -18,6 +18,7 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 import { tellOfNode, untilNodeReady, type NodeTask } from './until-node-ready.ts';
 import { onHostQueue } from '../runtime/placement.ts';
+import { withoutEndpoint } from '../../domain/node/serving-request.ts';
 
 const pollMs = 250;
 /** How long to wait for a kubelet's serving certificate once its Node is Ready. After that, the periodic health check approves the CSR. */
@@ -77,8 +78,8 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
       await untilNodeReady({ workload, bootstrapper }, task);
       if (task.servingCertificate !== true) return;
       tellOfNode(`the serving certificate of Node ${machine.name}`);
-      const deadline = performance.now() + certificateWithinMs;
-      while ((await workload.approveServingRequests(access, [machine], signal)).length === 0 && performance.now() < deadline) {
+      const [serving, deadline] = [[withoutEndpoint(machine, task.allocation)], performance.now() + certificateWithinMs];
+      while ((await workload.approveServingRequests(access, serving, signal)).length === 0 && performance.now() < deadline) {
         await sleep(pollMs / 2, undefined, { signal });
       }
     },

@@ -56,15 +56,16 @@ export type ClusterCredentials = {
    * (HasAuthenticationCredentials accepts X.509). kubelet-start writes it as bootstrap-kubelet.conf, on a control plane
    * with the local API server's address.
    * - The kubelet's bootstrap.LoadClientConfig uses the file's credentials for its CSR.
-   * - All permissions of a joining Machine belong to the group system:bootstrappers:kubeadm:default-node-token, and not
-   * to a token's user: creating the CSR (kubeadm:kubelet-bootstrap), its approval (kubeadm:node-autoapprove-bootstrap,
-   * which compares user names only for renewals), kubeadm:get-nodes, kubeadm:nodes-kubeadm-config,
-   * kubeadm:kubelet-config and kube-proxy.
+   * - The certificate has the Node's own identity. With that, kubeadm may read its configuration and that Node, and the CSR is approved
+   * as a renewal, which it is only for the requester's own name. kubeadm's bootstrap group could request any Node's certificate.
    * - The API server uses a certificate's organizations as groups, also with colons in their names.
    * - Only anonymous users may read cluster-info. kubeadm is refused, treats that as "do not refresh" and continues.
    * The certificate is valid for minutes only, because it cannot be revoked.
    */
-  bootstrapKubeconfig(uid: string, access: { readonly server: string; readonly ttlMinutes: number }): Promise<string>;
+  bootstrapKubeconfig(
+    uid: string,
+    access: { readonly server: string; readonly node: string; readonly ttlMinutes: number },
+  ): Promise<string>;
 };
 
 const MINUTE_MS = 60 * 1000;
@@ -108,15 +109,13 @@ export function createCredentials(dependencies: {
         lifetime: { ttlMs: ttlHours * 60 * MINUTE_MS },
         kubeconfig: { ...kubeconfig, userName: administrator.user },
       }).then(({ text }) => text),
-    bootstrapKubeconfig: (uid, { server, ttlMinutes }) =>
+    bootstrapKubeconfig: (uid, { server, node, ttlMinutes }) =>
       issue({
         uid,
-        // The user name has the form that bootstrap tokens use, "system:bootstrap:<token ID>", so that audit logs show a usual kubeadm
-        // join.
-        identity: { user: 'system:bootstrap:slipway', groups: ['system:bootstrappers', 'system:bootstrappers:kubeadm:default-node-token'] },
+        identity: { user: `system:node:${node}`, groups: ['system:nodes'] },
         lifetime: { ttlMs: ttlMinutes * MINUTE_MS },
         // Only `kubeadm join` reads this kubeconfig, so it keeps kubeadm's default cluster name.
-        kubeconfig: { clusterName: 'kubernetes', server, userName: 'system:bootstrap:slipway' },
+        kubeconfig: { clusterName: 'kubernetes', server, userName: `system:node:${node}` },
       }).then(({ text }) => text),
   };
 }

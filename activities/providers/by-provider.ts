@@ -28,6 +28,7 @@ export function byProvider<Name extends string>(
       install: on(async ({ machines }, ...args) => machines.install?.(...args)),
       setUpDisks: on(async ({ machines }, ...args) => machines.setUpDisks?.(...args) ?? []),
       setUpNtp: on(async ({ machines }, ...args) => machines.setUpNtp?.(...args) ?? []),
+      setFirewall: on(async ({ machines }, ...args) => machines.setFirewall?.(...args)),
       stage: on(async ({ machines }, ...args) => machines.stage?.(...args)),
       changeImage: on(async ({ machines }, ...args) => machines.changeImage?.(...args)),
       restart: on(({ machines }, ...args) => machines.restart(...args)),

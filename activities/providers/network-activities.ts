@@ -11,12 +11,15 @@ import type { Backend } from '../seams/endpoint.ts';
 import type { Services } from '../runtime/services.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
 import { onHostQueue } from '../runtime/placement.ts';
+import type { FirewallSettings } from '../../domain/hosts/firewall.ts';
+import type { FirewallRequest } from '../seams/machines.ts';
 
 type InfrastructureRequest = ClusterScope & {
   readonly apiServerPort: number;
   /** References to the certificates and keys that the manifest provides. */
   readonly pki?: ProvidedPki;
   readonly egress?: ClusterEgress;
+  readonly firewall?: FirewallSettings;
   /** API servers that the load balancer gets as backends from the start. Others are added when their Machines join. */
   readonly backends?: readonly Backend[];
 };
@@ -44,15 +47,20 @@ export function createNetworkActivities({ provider, secrets }: Services) {
       return { ...allocation, places: claimed ?? (await claim()) };
     },
     /** Creates the cluster's network, load balancer, certificates and keys, all at the same time. */
-    async ensureInfrastructure({ pki, egress, backends = [], ...request }: InfrastructureRequest): Promise<void> {
+    async ensureInfrastructure({ pki, egress, firewall, backends = [], ...request }: InfrastructureRequest): Promise<void> {
       const signal = cancellationSignal();
       const ensureEndpoint = async (): Promise<void> => {
         await provider.addresses.ensureNetwork(request, signal);
         const setup = egress && (await prepareEgress(secrets, egress, { own: [], hasRuntime: false }));
         await provider.endpoint.ensure({ ...request, ...defined({ egress: setup }) }, signal);
+        const onLoadBalancer = firewall?.apiNetworks && { ...request, settings: firewall, machines: [], hasLoadBalancer: true };
+        if (onLoadBalancer !== undefined) await provider.machines.setFirewall?.(onLoadBalancer, signal);
         if (backends.length > 0) await provider.endpoint.setBackends(request, backends, signal);
       };
       await untilAllEnded([secrets.ensure(request.cluster, pki), ensureEndpoint()]);
+    },
+    async setFirewall(request: FirewallRequest): Promise<void> {
+      await provider.machines.setFirewall?.(request, cancellationSignal());
     },
     async setBackends(request: ClusterScope & { backends: readonly Backend[] }): Promise<void> {
       await provider.endpoint.setBackends(request, request.backends, cancellationSignal());

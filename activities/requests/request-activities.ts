@@ -41,6 +41,7 @@ export type InstallationDescription = EngineDescription & {
   readonly workerVersion: string;
   /** Address of the worker's Docker engine, for example "unix:///var/run/docker.sock" or "tcp://… (context lab)". */
   readonly dockerEndpoint?: string;
+  readonly webUi?: string;
   /** Set if Docker does not answer, and the installation uses only hosts and clouds. */
   readonly needsNoDocker?: boolean;
   /** All provider hosts with the number of their Docker clusters. Undefined: there is only one. */

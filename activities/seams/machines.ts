@@ -6,6 +6,7 @@ import type { MachineRole } from '../../domain/state/machine.ts';
 import type { ClusterScope } from './cluster-scope.ts';
 import type { BootedImage } from '../../domain/hosts/system/ostree.ts';
 import type { HostFate } from '../../domain/steps/host-fate.ts';
+import type { FirewallSettings } from '../../domain/hosts/firewall.ts';
 
 export type MachineReference = { readonly machine: string; readonly machineUid: string };
 
@@ -47,6 +48,13 @@ export type ImageChange = { readonly image: HostImage } & (
   | { readonly part: 'boot'; readonly bootId: string; readonly until: number }
 );
 
+export type FirewallRequest = ClusterScope & {
+  readonly settings?: FirewallSettings;
+  readonly machines: readonly string[];
+  /** True if the request includes the hosts of the load balancer. */
+  readonly hasLoadBalancer: boolean;
+};
+
 /** Creates, restarts and removes the containers or hosts on which Machines run. Every call is idempotent. */
 export interface Machines {
   /**
@@ -70,6 +78,11 @@ export interface Machines {
   ) => Promise<readonly string[]>;
   /** Starts a Machine's NTP client. Returns a warning if that fails. Undefined for providers whose Machines are not servers. */
   readonly setUpNtp?: (request: ClusterScope & MachineReference & Ntp, signal: AbortSignal) => Promise<readonly string[]>;
+  /**
+   * Sets the firewall on the hosts of these Machines, or removes it if there are no `settings`. All other hosts of the cluster then admit
+   * them. Undefined for providers whose Machines are not servers.
+   */
+  readonly setFirewall?: (request: FirewallRequest, signal: AbortSignal) => Promise<void>;
   /**
    * Copies the software of a Kubernetes version to a Machine without activating it, to prepare an upgrade in place. Undefined for providers
    * whose Machines need no such copy.

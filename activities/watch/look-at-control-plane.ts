@@ -28,7 +28,7 @@ export function createControlPlaneLook(
     readonly provider: Pick<Provider, 'machines' | 'endpoint'>;
     readonly workload: Pick<
       WorkloadCluster,
-      'isReady' | 'readNodes' | 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged'
+      'isReady' | 'readNodes' | 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged' | 'apply'
     >;
     readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
     readonly members: Pick<EtcdMembers, 'observe'>;

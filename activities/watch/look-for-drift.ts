@@ -3,7 +3,7 @@ import { seeEndpoint, seeNodes, seeWhole, type SeenPart } from '../../domain/hea
 import type { WatchedFacts } from '../../domain/health/judge-control-plane.ts';
 import { judgeFlapping, type ReadyChanges } from '../../domain/health/judge-flapping.ts';
 import type { WatchedNode } from '../../domain/health/judge-nodes.ts';
-import { atCurrentAddresses } from '../../domain/node/serving-request.ts';
+import { atCurrentAddresses, withoutEndpoint } from '../../domain/node/serving-request.ts';
 import { kubeletsReturnMs } from '../../domain/state/control-plane-health.ts';
 import { isHeldBack } from '../../domain/state/machine-annotations.ts';
 import type { Machine } from '../../domain/state/machine.ts';
@@ -18,6 +18,7 @@ import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { createKeptObjectsLook } from './look-at-kept-objects.ts';
 import type { createObserver } from './observer.ts';
+import { ownNodePolicy } from '../addons/flannel.ts';
 
 /**
  * Milliseconds between two checks of load balancer, kubeadm configuration and network add-on. They cost more than the
@@ -84,7 +85,7 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
 export function createDriftLook(
   deps: KubeconfigSyncDeps & {
     readonly provider: { readonly endpoint: Pick<Provider['endpoint'], 'listBackends' | 'checkHosts'> };
-    readonly workload: Pick<WorkloadCluster, 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged'>;
+    readonly workload: Pick<WorkloadCluster, 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged' | 'apply'>;
     readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
     readonly now: () => number;
   },
@@ -93,6 +94,18 @@ export function createDriftLook(
   const lookAtKeptObjects = createKeptObjectsLook(deps);
   /** When a check last found no drift in a cluster, by cluster UID. */
   const wellAt = new ClusterCache<number>();
+  /** UIDs of the clusters that this worker has given flannel's policy, which those of earlier releases lack. */
+  const confined = new ClusterCache<true>();
+  const lookAtFlannel = async (request: LookRequest, signal: AbortSignal): Promise<boolean> => {
+    const isThere = await workload.hasNetworkAddon(apiAccess(request), signal);
+    if (isThere && confined.get(request.cluster.uid) === undefined) {
+      await workload.apply(apiAccess(request), ownNodePolicy, signal).then(
+        () => confined.set(request.cluster.uid, true),
+        () => undefined,
+      );
+    }
+    return isThere;
+  };
   return async (
     request: LookRequest,
     observe: Observe,
@@ -107,9 +120,15 @@ export function createDriftLook(
       observe((signal) => provider.endpoint.listBackends(request, signal)),
       observe(async (signal) => provider.endpoint.checkHosts?.(request, signal)),
       observe((signal) => workload.hasKubeadmConfig(apiAccess(request), signal)),
-      isOurs ? observe((signal) => workload.hasNetworkAddon(apiAccess(request), signal)) : undefined,
+      isOurs ? observe((signal) => lookAtFlannel(request, signal)) : undefined,
       request.desired.controlPlane.safeguards?.kubeletServingCertificates === true
-        ? observe((signal) => workload.approveServingRequests(apiAccess(request), atCurrentAddresses(request.machines, listed), signal))
+        ? observe((signal) =>
+            workload.approveServingRequests(
+              apiAccess(request),
+              atCurrentAddresses(request.machines, listed).map((machine) => withoutEndpoint(machine, request.allocation)),
+              signal,
+            ),
+          )
         : undefined,
       observe((signal) => syncKubeconfigs(deps, { access: apiAccess(request) }, signal)),
     ]);

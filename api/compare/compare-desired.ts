@@ -130,6 +130,7 @@ const viewCluster = (
     remediation,
     failureDomains,
     egress,
+    firewall,
     oidc,
     ...fields
   }: DesiredCluster,
@@ -141,6 +142,8 @@ const viewCluster = (
     : { hostFailureDomains: failureDomains, infrastructureKind: 'SSHCluster' }),
   ...selectProvided(pki),
   remediation: viewPolicy(remediation),
+  firewall: firewall !== undefined && firewall.isOff !== true,
+  ...defined({ trustedNetworks: firewall?.trustedNetworks, apiNetworks: firewall?.apiNetworks }),
   // Shows the certificates as a secret, because their text would fill the screen.
   oidc: { ...oidc, ...defined({ certificateAuthority: oidc?.certificateAuthority && { ref: oidc.certificateAuthority } }) },
   ...defined({

@@ -35,6 +35,7 @@ import { convertControlPlaneRemediation, convertRemediation } from './remediatio
 import type { Manifests } from '../schema/manifests.ts';
 import { convertHostImage } from './host-pools.ts';
 import type { ClusterMirror } from '../cluster-mirror.ts';
+import type { Firewall } from '../safeguards.ts';
 
 const readTime = (text: string | undefined): number | undefined => (text === undefined ? undefined : parseDateTime(text));
 
@@ -193,8 +194,16 @@ const convertControlPlane = (resources: readonly Resource[], name: string): Desi
 const convertSafeguards = (resources: readonly Resource[]): Pick<DesiredControlPlane, 'safeguards' | 'secretsKey'> => {
   const spec = findResource(resources, 'ClusterSafeguards')?.manifest?.spec;
   if (spec === undefined) return {};
-  const { clusterName: _name, secretsKey, ...chosen } = spec;
+  const { clusterName: _name, secretsKey, firewall: _firewall, trustedNetworks: _trusted, apiNetworks: _api, ...chosen } = spec;
   return withoutEmpty({ safeguards: defined(chosen), secretsKey });
+};
+
+/** Returns undefined if the manifest says nothing about the firewall. */
+const convertFirewall = (resources: readonly Resource[]): Firewall | undefined => {
+  const { firewall, trustedNetworks, apiNetworks } = findResource(resources, 'ClusterSafeguards')?.manifest?.spec ?? {};
+  if (firewall === false) return { isOff: true };
+  if ((firewall ?? trustedNetworks ?? apiNetworks) === undefined) return undefined;
+  return { ...withoutEmpty({ trustedNetworks: trustedNetworks?.toSorted() }), ...defined({ apiNetworks: apiNetworks?.toSorted() }) };
 };
 
 const convertDeployment = (resources: readonly Resource[], name: string): DesiredMachineDeployment => {
@@ -270,7 +279,7 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     ...convertMaintenanceSchedule(resources),
     ...convertRemediation(resources),
     ...convertAutoscaler(resources),
-    ...defined({ egress: convertEgress(resources) }),
+    ...defined({ egress: convertEgress(resources), firewall: convertFirewall(resources) }),
     ...defined({ oidc: convertLogin(resources), mirror: convertMirror(resources) }),
     ...withoutEmpty({ checks: sortedByName(resources, 'ClusterCheck').map(convertCheck) }),
     ...withoutEmpty({ drainRules: sortedByName(resources, 'MachineDrainRule').map(convertDrainRule) }),

@@ -45,6 +45,7 @@ export const convertHostPools = (resources: readonly Resource[]): readonly Wante
         power: powerOf(host, host.power ?? power),
         reinstall: reinstallOf(host, host.reinstall ?? reinstall),
         packageRepository,
+        reuseForControlPlane: manifest.spec.reuseForControlPlane === false ? (false as const) : undefined,
         jumpHost: convertJumpHost(resources, manifest.spec),
       }),
       labels: host.labels ?? {},

@@ -24,14 +24,16 @@ import { clusterCheckSchema } from './cluster-check.ts';
 import { clusterEgressSchema } from './cluster-egress.ts';
 import { clusterLoginSchema } from './cluster-login.ts';
 import { SAFEGUARDS, type SafeguardName } from '../safeguards.ts';
-import { integer, object, text } from './fields.ts';
+import { integer, object, text, list } from './fields.ts';
 import { headOf, status } from './metadata.ts';
 import { remediationPolicySchema } from './remediation-policy.ts';
 import { sshClusterSchema, sshClusterV1Beta2, sshMachineTemplateSchema, sshMachineTemplateV1Beta2 } from './ssh.ts';
 import { sshHostPoolSchema } from './ssh-host-pool.ts';
 import { clusterMirrorSchema } from './cluster-mirror.ts';
+import { checkAnyCidr } from '../validation/networks.ts';
 
 const safeguard = (name: SafeguardName) => z.boolean().optional().meta({ description: SAFEGUARDS[name], default: true });
+const networks = list(text(checkAnyCidr), { max: 256 }).optional();
 
 /** Schema of Slipway's ClusterSafeguards kind, which switches security settings. In an existing cluster, omitted ones stay as they are. */
 const clusterSafeguardsSchema = object({
@@ -52,6 +54,12 @@ const clusterSafeguardsSchema = object({
     privateFiles: safeguard('privateFiles'),
     nodeLimits: safeguard('nodeLimits'),
     networkPolicies: safeguard('networkPolicies'),
+    firewall: z.boolean().optional().meta({
+      description: "On hosts, VXLAN, etcd and the kubelet answer only the cluster's Machines and Pods, and `trustedNetworks`.",
+      default: true,
+    }),
+    trustedNetworks: networks.describe('IPv4 and IPv6 networks that the firewall lets through, such as `10.1.0.0/16`.'),
+    apiNetworks: networks.describe('If set, the API answers only these networks, `trustedNetworks`, the cluster itself and Slipway.'),
   }),
   status,
 });

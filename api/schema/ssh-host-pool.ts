@@ -10,6 +10,7 @@ import { headOf, labels, status } from './metadata.ts';
 import { probe } from './probe.ts';
 import { checkArgument, provisioner } from './provisioner.ts';
 import { checkThat, conflictsWith, missing } from '../validation/wrong.ts';
+import { z } from 'zod';
 
 const names = (check: typeof checkSuite) => list(text(check), { max: LIMITS.packageSuites, key: (name) => name });
 
@@ -135,6 +136,10 @@ export const sshHostPoolSchema = object({
       .describe(
         "The only apt repository from which Slipway installs missing packages, such as containerd. The host's own sources are not changed. Hosts with dnf or zypper then get no packages. Default: the host's own sources.",
       ),
+    reuseForControlPlane: z.boolean().optional().meta({
+      description: 'If false, a host that was a worker or served another cluster gets no control plane until it is installed anew.',
+      default: true,
+    }),
     livenessProbes: list(probe, { max: LIMITS.probes })
       .optional()
       .describe("Probes that the worker sends to the address of each of the pool's hosts that runs a Machine."),

@@ -50,6 +50,13 @@ export const checkCidr =
       : { message: 'has host bits set', expected: `write "${formatNetwork(network)}", or the prefix length that you mean` };
   };
 
+/** Checks that a text is an IPv4 or IPv6 network in CIDR notation. */
+export const checkAnyCidr: Check<string> = (text) => {
+  if (!text.includes(':')) return checkCidr(ipaddr.IPv4.isValidFourPartDecimal(text) ? `${text}/32` : '10.1.0.0/16')(text);
+  const isValid = /^[\da-f:]+\/\d+$/i.test(text) && ipaddr.IPv6.isValidCIDR(text);
+  return isValid ? undefined : { message: 'must be a network in CIDR notation', expected: 'write a network such as "2001:db8::/48"' };
+};
+
 /** Returns a check for a network from which machines, Pods or Services get their addresses. */
 export const checkNetwork =
   (example: string): Check<string> =>

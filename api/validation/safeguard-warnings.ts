@@ -53,7 +53,15 @@ export const findCancelledSafeguards = (resources: readonly Resource[], cluster:
   const unlimited = owners.find(({ bootstrap }) => (bootstrap.kubeletConfiguration?.podPidsLimit ?? 1) <= 0);
   const cancelled = (name: SafeguardName, isCancelled: boolean, why: string): readonly ManifestProblem[] =>
     isCancelled && safeguards[name] === true ? [problemAt(document, ['spec', name], notUsed(why, 'leave out one of them'))] : [];
+  const spec = findResource(resources, 'ClusterSafeguards')?.manifest?.spec;
+  const isOnHosts = cluster.controlPlane.infrastructure.ssh !== undefined;
+  const idle = (['firewall', 'trustedNetworks', 'apiNetworks'] as const).filter(
+    (name) => spec?.[name] && (!isOnHosts || spec.firewall === false),
+  );
   return [
+    ...idle.map((name) =>
+      problemAt(document, ['spec', name], notUsed(isOnHosts ? 'firewall is false' : 'only hosts have a firewall', 'leave it out')),
+    ),
     ...cancelled('auditLog', hasOwnLog, "the API server's own audit arguments replace the policy and the log of this safeguard"),
     ...cancelled(
       'networkPolicies',

@@ -8,7 +8,7 @@ import { exitCodeOf } from '../exit-codes.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { writeValue } from '../output.ts';
 import { renderNext } from '../render/next.ts';
-import { colorsFor, writeData, writeStory, writeSuccess } from '../terminal.ts';
+import { colorsFor, writeData, writeStory, writeSuccess, writeDocument } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { renderKubeadmReport } from './render-report.ts';
 
@@ -66,7 +66,7 @@ function writeManifest({ manifest, cluster }: KubeadmReport, file: string): void
       next: ['run the same command without --manifest to see why'],
     });
   }
-  if (file === '-') return writeData(manifest);
+  if (file === '-') return writeDocument(manifest);
   writePrivateFile(file, manifest);
   writeStory(`wrote ${file}`);
 }

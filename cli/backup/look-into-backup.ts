@@ -21,7 +21,7 @@ import { untilDetached } from '../signals.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { writeData, writeStory, writeWarning } from '../terminal.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
-import { printable } from '../render/printable.ts';
+import { printable } from '../../domain/printable.ts';
 import { exactly } from '../../api/exact-json.ts';
 import { writeYaml } from './write-yaml.ts';
 

@@ -9,7 +9,7 @@ import { sealSecrets } from '../../client/change/seal-secrets.ts';
 import { sendApply } from '../../client/change/send-apply.ts';
 import { startSimulatorFor } from '../../client/change/start-simulator.ts';
 import { ConflictError } from '../../client/errors.ts';
-import { planInventory } from '../../client/hosts/plan-inventory.ts';
+import { planInventory, listComingHosts } from '../../client/hosts/plan-inventory.ts';
 import { shellWord } from '../../client/shell-word.ts';
 import { isManaged } from '../../client/temporal/clusters.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
@@ -46,7 +46,11 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
     await startSimulatorFor(session, desired);
     const sealed = await sealSecrets(session, desired);
     const force = defined({ force: flags.force, outsideWindow: flags.outsideWindow });
-    const plan = await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force } }, flags);
+    const plan = await requestPlan(
+      session,
+      { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force }, comingHosts: listComingHosts(manifest) },
+      flags,
+    );
     if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {
       throw otherPlan(`cluster ${desired.name}`, { wanted: flags.plan, now: plan.order?.hash });
     }

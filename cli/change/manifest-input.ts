@@ -15,7 +15,7 @@ import type { ManifestText } from '../../api/read/yaml-documents.ts';
 import type { Wrong } from '../../api/validation/wrong.ts';
 import { InvalidManifestError, messageOf, UsageError } from '../../client/errors.ts';
 import type { FileFlags } from '../flags.ts';
-import { printable } from '../render/printable.ts';
+import { printable } from '../../domain/printable.ts';
 import { renderProblems } from '../render/problems.ts';
 import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory, writeWarning } from '../terminal.ts';

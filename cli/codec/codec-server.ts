@@ -1,3 +1,4 @@
+import { hash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { z } from 'zod';
 import type { Payload } from '../../api/compact-payloads.ts';
@@ -12,11 +13,12 @@ const bodySchema = z.object({
   payloads: z.array(z.object({ metadata: z.record(z.string(), bytes).nullable().default(null), data: bytes.nullable().default(null) })),
 });
 
-type Settings = { readonly keys: PayloadKeys | undefined; readonly origins: readonly string[] };
+/** `secretPath` is the path with which each request's must begin, such as "/slipway-0a1b". */
+type Settings = { readonly keys: PayloadKeys | undefined; readonly origins: readonly string[]; readonly secretPath?: string };
 type Answer = { readonly status: number; readonly body?: object };
 
 /**
- * Creates a Temporal codec server (POST /decode and /encode). It has no authentication, so it must listen only on loopback. Browser
+ * Creates a Temporal codec server (POST /decode and /encode). It has no TLS, so it must listen only on loopback. Browser
  * requests are accepted only from `origins`, so that other websites cannot use it to decrypt payloads.
  */
 export function createCodecServer(settings: Settings): Server {
@@ -37,9 +39,13 @@ export function createCodecServer(settings: Settings): Server {
   });
 }
 
-async function answer(request: IncomingMessage, { keys, origins }: Settings): Promise<Answer> {
+async function answer(request: IncomingMessage, { keys, origins, secretPath = '' }: Settings): Promise<Answer> {
   const { origin } = request.headers;
   if (origin !== undefined && !origins.includes(origin)) return refusal(403, 'this origin is not allowed: name it with --origin');
+  const [wanted, given] = [secretPath, request.url?.slice(0, secretPath.length) ?? ''];
+  if (!timingSafeEqual(hash('sha256', wanted, 'buffer'), hash('sha256', given, 'buffer'))) {
+    return refusal(403, 'use the whole address that "slipway codec-server" has printed');
+  }
   const action = /\/(decode|encode)$/.exec(request.url?.split('?')[0] ?? '')?.[1];
   if (action === undefined) return refusal(404, 'use POST /decode or /encode');
   if (request.method === 'OPTIONS') return { status: 204 };

@@ -5,13 +5,15 @@ import { localHome } from '../../client/local/home.ts';
 import { runningRecord } from '../../client/local/process-record.ts';
 import { loadPayloadKeys } from '../../client/temporal/payload-keys.ts';
 import { parsePort } from '../local/ports.ts';
-import { writeStory } from '../terminal.ts';
+import { writeStory, writeWarning } from '../terminal.ts';
+import { secretCodecPath } from '../codec/codec-address.ts';
+import { findIssuedToken } from '../local/credentials.ts';
 
 export function register(command: Command): void {
   command
     .description(
       "Lets Temporal's Web UI and CLI show compressed and encrypted payloads, with the keys of SLIPWAY_PAYLOAD_KEYS_FILE.\n" +
-        'Listens on 127.0.0.1 until Ctrl-C; every user of this host can connect. Run it where your browser runs.',
+        'Listens on 127.0.0.1 until Ctrl-C. Run it where your browser runs. For a closed installation its address holds a secret.',
     )
     .option('--port <port>', 'port on 127.0.0.1 to listen on', '8234')
     .option('--origin <url...>', 'address of the Web UI (default: the one that slipway up started)')
@@ -19,7 +21,9 @@ export function register(command: Command): void {
       const port = parsePort(flags.port, '--port');
       const origins = (flags.origin ?? localOrigins()).map(originOf);
       const keys = loadPayloadKeys();
-      const server = (await import('../codec/codec-server.ts')).createCodecServer({ keys, origins }).listen(port, '127.0.0.1');
+      const token = findIssuedToken(localHome());
+      const secretPath = token === undefined ? '' : secretCodecPath(token);
+      const server = (await import('../codec/codec-server.ts')).createCodecServer({ keys, origins, secretPath }).listen(port, '127.0.0.1');
       await once(server, 'listening').catch((cause: unknown) => {
         throw new SetupError({
           what: `the codec server cannot listen: ${String(cause)}`,
@@ -29,8 +33,9 @@ export function register(command: Command): void {
       });
       const known = keys === undefined ? 'no keys' : `the keys ${[...keys.all.keys()].join(', ')}`;
       const pages = origins.length === 0 ? 'no Web UI (name one with --origin)' : origins.join(' and ');
-      writeStory(`codec server at http://127.0.0.1:${port}, with ${known}, for ${pages}`);
+      writeStory(`codec server at http://127.0.0.1:${port}${secretPath}, with ${known}, for ${pages}`);
       writeStory('Enter its address in the Web UI under "Codec Server". Ctrl-C stops it.');
+      if (token === undefined) writeWarning('every user of this computer can use it, because the installation is not closed');
       await once(server, 'close');
     });
 }

@@ -22,6 +22,7 @@ import { renderTimings } from '../render/timings.ts';
 import { colorsFor, currentVerbosity, isLiveTerminal, setVerbosity, writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { bringUp } from './up.ts';
+import { webUiLink } from '../local/web-ui.ts';
 
 const examples = fileURLToPath(new URL('../../examples/', import.meta.url));
 
@@ -39,7 +40,7 @@ export function register(command: Command): void {
 }
 
 async function showReal(flags: ApplyFlags): Promise<void> {
-  const { webUi } = await bringUp({});
+  const { hasOwnServer } = await bringUp({}, { mayCompile: false });
   const [{ cluster: desired }] = (await parseOrExplain(await readManifests({ paths: [join(examples, 'demo.yaml')] }))).manifests;
   const applied = await createCluster(desired, { ...flags, yes: true });
   if (applied?.result === 'unchanged') await tellTimings(desired.name);
@@ -49,7 +50,7 @@ async function showReal(flags: ApplyFlags): Promise<void> {
   tellProof(await proveNetwork(kubectl, join(examples, 'demo-workload.yaml')));
   writeStory('');
   writeData(await kubectl(['get', 'nodes', '-o', 'wide']));
-  tellNext(desired.name, webUi, [
+  tellNext(desired.name, hasOwnServer ? webUiLink(localHome()) : undefined, [
     'slipway get clusters -o wide',
     `${shellWord(toolPath('kubectl'))} --kubeconfig ${shellWord(kubeconfig)} get pods -A -o wide`,
   ]);
@@ -57,12 +58,15 @@ async function showReal(flags: ApplyFlags): Promise<void> {
 
 async function showSimulated(flags: ApplyFlags): Promise<void> {
   if (currentVerbosity() === 'normal' && flags.output !== 'wide' && !isLiveTerminal(process.stderr)) setVerbosity('brief');
-  const { webUi } = await bringUp({ simulator: true }, { usesDocker: false });
+  const { hasOwnServer } = await bringUp({ simulator: true }, { usesDocker: false, mayCompile: false });
   await runSimulatedDemo(join(examples, 'in-memory.yaml'), flags);
   writeStory('');
   await listViews({ kind: 'operation', names: [], cluster: simulatedCluster, format: { output: 'table', headers: true } });
   const page = `/namespaces/default/workflows/${encodeURIComponent(clusterWorkflowId(simulatedCluster))}`;
-  tellNext(simulatedCluster, webUi && `${webUi}${page}`, [`slipway history cluster ${simulatedCluster}`, 'slipway get remediations']);
+  tellNext(simulatedCluster, hasOwnServer ? webUiLink(localHome(), page) : undefined, [
+    `slipway history cluster ${simulatedCluster}`,
+    'slipway get remediations',
+  ]);
 }
 
 async function tellTimings(cluster: string): Promise<void> {

@@ -3,7 +3,7 @@ import { listRecipes, readRecipe } from '../arguments/addon-recipes.ts';
 import { addGenerateFlags, generateFrom, readClusterFlags, type ClusterFlags, type GenerateFlags } from '../arguments/generate-flags.ts';
 import type { TenantFlags } from '../arguments/tenant-flags.ts';
 import { collectArgument } from '../flags.ts';
-import { writeData, writeStory } from '../terminal.ts';
+import { writeStory, writeDocument } from '../terminal.ts';
 
 export function register(command: Command): void {
   command.description("Prints manifests of Cluster API's kinds.");
@@ -12,7 +12,7 @@ export function register(command: Command): void {
     .summary('print the manifest of a cluster')
     .description('Prints the manifest of a cluster, as clusterctl generate cluster does.')
     .action(async (name: string, flags: GenerateFlags) => {
-      writeData(await generateFrom(name, flags));
+      writeDocument(await generateFrom(name, flags));
     });
   command
     .command('addon')
@@ -22,7 +22,7 @@ export function register(command: Command): void {
     .requiredOption('--cluster <name>', "name of the add-on's cluster")
     .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
     .action(async (name: string, flags: ClusterFlags) => {
-      writeData(readRecipe(name, await readClusterFlags(flags)));
+      writeDocument(readRecipe(name, await readClusterFlags(flags)));
     });
   command
     .command('remediation-policy')
@@ -32,7 +32,7 @@ export function register(command: Command): void {
     .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
     .action(async (flags: ClusterFlags) => {
       const { generateRemediationPolicy } = await import('../../api/generate/remediation-policy.ts');
-      writeData(generateRemediationPolicy(await readClusterFlags(flags)));
+      writeDocument(generateRemediationPolicy(await readClusterFlags(flags)));
     });
   command
     .command('tenant')
@@ -54,7 +54,7 @@ export function register(command: Command): void {
     .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
     .action(async (name: string, flags: TenantFlags) => {
       const { generateTenantFrom, warnOfSmallQuotas } = await import('../arguments/tenant-flags.ts');
-      writeData(generateTenantFrom(name, flags));
+      writeDocument(generateTenantFrom(name, flags));
       for (const warning of warnOfSmallQuotas(flags)) writeStory(`Warning: ${warning}`);
     });
   command
@@ -64,6 +64,6 @@ export function register(command: Command): void {
     .action(async () => {
       // Imports the schema generator lazily, because no other command needs it.
       const { printManifestSchema } = await import('../../api/generate/manifest-schema.ts');
-      writeData(printManifestSchema());
+      writeDocument(printManifestSchema());
     });
 }

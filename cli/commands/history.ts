@@ -12,7 +12,7 @@ import { formatTime } from '../render/age.ts';
 import { renderHistory, renderWarnings } from '../render/history.ts';
 import { renderTimelinePage } from '../render/timeline-page.ts';
 import { renderWaits } from '../render/waits.ts';
-import { colorsFor, writeData, writeStory } from '../terminal.ts';
+import { colorsFor, writeData, writeStory, writeDocument } from '../terminal.ts';
 import { viewHistory } from '../views/history-view.ts';
 import { withTemporal } from '../with-temporal.ts';
 
@@ -57,7 +57,7 @@ function noSuchOperation(name: string, operation: string): NotFoundError {
 async function print(history: ClusterHistory, { timeline, output }: HistoryFlags): Promise<void> {
   if (timeline !== undefined) {
     const page = renderTimelinePage(history, { version: slipwayVersion() });
-    if (timeline === '-') return writeData(page);
+    if (timeline === '-') return writeDocument(page);
     const file = timeline === true ? `${history.name}-timeline.html` : timeline;
     writePrivateFile(file, page);
     return writeStory(`wrote ${file}: open it in a browser`);

@@ -7,6 +7,7 @@ import { accessTo } from '../kubeconfig/get-kubeconfig.ts';
 import { machineReference, findMachineCluster } from '../machine/machine-reference.ts';
 import { writeData } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { printable } from '../../domain/printable.ts';
 
 type LogsFlags = { readonly unit: string; readonly lines: number; readonly cluster?: string };
 
@@ -34,6 +35,6 @@ export function register(command: Command): void {
           input: (recipient) => ({ cluster, machine, unit, lines, recipient }),
         });
       });
-      if (text !== '') writeData(text);
+      if (text !== '') writeData(printable(text));
     });
 }

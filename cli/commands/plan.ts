@@ -4,7 +4,7 @@ import { checkMissingInput, readClusters } from '../change/manifest-input.ts';
 import { onlyClusterFlag, type FileFlags } from '../flags.ts';
 import { outputOption } from '../output.ts';
 import type { PlanFlags } from '../change/show-plan.ts';
-import { writeStory, writeData } from '../terminal.ts';
+import { writeStory, writeDocument } from '../terminal.ts';
 
 /** Loads Temporal's client only after the manifest has been checked, as `apply` does. */
 export function register(command: Command): void {
@@ -28,7 +28,7 @@ export function register(command: Command): void {
         const documents = manifests.flatMap((manifest) => manifest.documents);
         // Prints an object once, even if several clusters share it.
         const texts = new Set(documents.map(({ value }) => stringify(value, { version: '1.1', lineWidth: 0 })));
-        return writeData([...texts].join('---\n').trimEnd());
+        return writeDocument([...texts].join('---\n').trimEnd());
       }
       await checkMissingInput(read);
       if (manifests.some(({ hosts }) => hosts !== undefined)) {
@@ -39,7 +39,7 @@ export function register(command: Command): void {
         writeStory("An apply first stores the manifest's liveness probes.");
       }
       if (fleet !== undefined) await (await import('../fleet/plan-fleet.ts')).showFleetPlan({ fleet, manifests }, flags);
-      else await (await import('../change/show-plan.ts')).showPlan(manifests[0].cluster, flags);
+      else await (await import('../change/show-plan.ts')).showPlan(manifests[0], flags);
       for (const { cluster } of flags.rehearse ? manifests : []) await (await import('../change/rehearse.ts')).rehearse(cluster);
     });
 }

@@ -8,6 +8,8 @@ import { formatAge } from '../render/age.ts';
 import { renderNext } from '../render/next.ts';
 import { renderColumns } from '../render/table.ts';
 import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
+import { warnIfOpen } from '../local/closing.ts';
+import { describeEntrances } from '../local/web-ui.ts';
 
 export function register(command: Command): void {
   command
@@ -21,9 +23,13 @@ export function register(command: Command): void {
     .action(async (args: readonly string[], flags: { readonly output: OutputFormat }) => {
       if (args.length > 0) return (await import('../fleet/steer-fleet.ts')).showFleet(parseOneResource(args, ['fleet']).name, flags.output);
       const status = await observeStatus(localHome());
+      const answers = (component: string): boolean => status.components.some(({ name, healthy }) => name === component && healthy);
+      if (answers('temporal')) warnIfOpen(localHome());
       if (flags.output === 'json' || flags.output === 'yaml') await writeValue(status, flags.output);
       else {
         writeData(renderStatus(status.components, Date.now(), colorsFor(process.stdout)));
+        const entrances = describeEntrances(localHome(), answers('web ui'), status.closed === undefined ? status.webUi : undefined);
+        if (entrances !== undefined) writeStory(entrances);
         if (status.service === 'none' && status.components.some(({ pid }) => pid !== undefined)) {
           writeStory('Slipway is not a service, so it stays down after a reboot or a crash. To change that: slipway up --service');
         }

@@ -7,7 +7,7 @@ import { withHomeLock } from '../../client/local/lock.ts';
 import { readRecord, type ProcessRecord } from '../../client/local/process-record.ts';
 import { defaultSimulatorSpeed, ensureSimulator, hasSavedClusters } from '../../client/local/simulator.ts';
 import { prepareNamespace } from '../../client/temporal/prepare-namespace.ts';
-import { isConfigured } from '../../client/temporal/target.ts';
+import { isConfigured, resolveTarget } from '../../client/temporal/target.ts';
 import { slipwayVersion } from '../../client/version.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { otherEngineHere } from '../local/other-engine.ts';
@@ -21,8 +21,11 @@ import { supervise } from '../service/supervise.ts';
 import { colorsFor, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { continueAll } from '../../client/temporal/installation.ts';
+import { chooseClosing, warnIfOpen, type ClosingFlags } from '../local/closing.ts';
+import { describeEntrances, ensureWebUi, serveGate } from '../local/web-ui.ts';
+import { ensureCredentials } from '../local/credentials.ts';
 
-type UpFlags = {
+type UpFlags = ClosingFlags & {
   readonly port?: string;
   readonly uiPort?: string;
   readonly simulator?: boolean;
@@ -30,11 +33,19 @@ type UpFlags = {
   readonly service?: true;
 };
 
+type HiddenFlags = {
+  readonly supervise?: string;
+  readonly supervised?: true;
+  readonly webUiGate?: string[];
+  readonly writeCredentials?: true;
+};
+
 export function register(command: Command): void {
   command
     .description(
-      "Starts Temporal's dev server (with its Web UI) and a worker on this host, and waits until both answer.\n" +
+      "Starts Temporal's server (with its Web UI) and a worker on this host, and waits until both answer.\n" +
         'Running processes are kept, except a worker of another version, which is replaced. Every stored cluster and fleet is continued.\n' +
+        'A new installation is closed: only who can read SLIPWAY_HOME can use it (docs/security.md).\n' +
         'If TEMPORAL_ADDRESS or a profile names a server, only the worker is started.',
     )
     .option('--port <port>', `port of Temporal's server (SLIPWAY_TEMPORAL_PORT, default ${variables.SLIPWAY_TEMPORAL_PORT.default})`)
@@ -42,37 +53,54 @@ export function register(command: Command): void {
     .option('--simulator', 'also start the simulator, for clusters with backend.inMemory; apply starts it when it is needed')
     .option('--simulator-speed <factor>', `how many times faster time passes in the simulator (default ${defaultSimulatorSpeed})`)
     .option('--service', 'install or update a service of your user (systemd, launchd) that starts them at boot and after a crash')
+    .addOption(new Option('--close', 'close an existing installation; its clusters and histories stay').conflicts('open'))
+    .option('--open', "use Temporal's development server, which lets every user of this computer in (SLIPWAY_OPEN)")
+    .addOption(new Option('--web-ui-gate <urls...>', 'be the gate at the first URL for the Web UI at the second').hideHelp())
+    .addOption(new Option('--write-credentials', 'create the credentials for the server at TEMPORAL_ADDRESS').hideHelp())
     // Installed services call these two flags, so later versions must keep them.
     .addOption(new Option('--supervise <home>', 'be the main process of the service').hideHelp())
     .addOption(new Option('--supervised', 'start the processes for the service').hideHelp())
-    .action(async (flags: UpFlags & { readonly supervise?: string; readonly supervised?: true }) => {
+    .action(async (flags: UpFlags & HiddenFlags) => {
       if (flags.supervise !== undefined) await supervise(localHome({ SLIPWAY_HOME: flags.supervise }));
+      else if (flags.webUiGate !== undefined) await serveGate(localHome(), flags.webUiGate);
+      else if (flags.writeCredentials === true) await ensureCredentials(localHome(), resolveTarget());
       else if (flags.supervised === true) await startProcesses(localHome(), flags, { usesDocker: true });
       else tellNext(await bringUp(flags));
     });
 }
 
-function tellNext({ webUi, installation }: RunningInstallation): void {
-  writeStory(`\nWeb UI:   ${webUi ?? 'use the Web UI of your own Temporal server'}`);
+function tellNext({ hasOwnServer, installation }: RunningInstallation): void {
+  writeStory(
+    `\n${describeEntrances(localHome(), hasOwnServer, installation?.webUi) ?? 'Web UI:   use the Web UI of your own Temporal server'}`,
+  );
   const first = installation?.kubernetesVersions.length === 0 ? 'slipway setup' : 'slipway create cluster NAME';
   writeStory(renderNext([...(installation === undefined ? [] : [first]), 'slipway status']));
 }
 
 /** `installation` is missing if the service started the worker, because this shell may lack the service's credentials for Temporal. */
-export type RunningInstallation = { readonly installation?: InstallationDescription; readonly webUi: string | undefined };
+export type RunningInstallation = { readonly installation?: InstallationDescription; readonly hasOwnServer: boolean };
 
 /** Starts Temporal and a worker, through the service if there is one. Waits until both answer, and prints to stderr what it started. */
-export async function bringUp(flags: UpFlags, { usesDocker = true } = {}): Promise<RunningInstallation> {
+export async function bringUp(flags: UpFlags, { usesDocker = true, mayCompile = true } = {}): Promise<RunningInstallation> {
   const home = localHome();
   requireStoreAddress(home.store, 'SLIPWAY_STORE');
+  choosePorts(home, flags);
+  parseSpeed(flags.simulatorSpeed ?? defaultSimulatorSpeed);
   prepareHome(home);
-  if (flags.service !== true && !isInstalled(home)) return startProcesses(home, flags, { usesDocker });
+  await chooseClosing(home, flags, { mayCompile });
+  const isService = flags.service === true || isInstalled(home);
+  const running = await (isService ? startThroughService(home, flags) : startProcesses(home, flags, { usesDocker }));
+  warnIfOpen(home);
+  return running;
+}
+
+async function startThroughService(home: LocalHome, flags: UpFlags): Promise<RunningInstallation> {
   const { port, uiPort } = choosePorts(home, flags);
   const speed = parseSpeed(flags.simulatorSpeed ?? defaultSimulatorSpeed);
   const ports = defined({ SLIPWAY_TEMPORAL_PORT: flags.port && String(port), SLIPWAY_UI_PORT: flags.uiPort && String(uiPort) });
   await (flags.service === true ? installService : startService)(home, { ...process.env, ...ports });
   if (asksForSimulator(flags)) tell('simulator', await withHomeLock(home, () => ensureSimulator(home, speed)));
-  return { webUi: readRecord(home, 'temporal')?.webUi };
+  return { hasOwnServer: readRecord(home, 'temporal') !== undefined };
 }
 
 function asksForSimulator(flags: UpFlags): boolean {
@@ -88,6 +116,7 @@ async function startProcesses(
   return withHomeLock(home, async () => {
     const server = isConfigured() ? undefined : await ensureTemporalServer({ home, port, uiPort });
     if (server !== undefined) tell("Temporal's server", server);
+    const untilWebUi = server?.record.isClosed === true ? await ensureWebUi(home, server.record) : undefined;
     return withTemporal(async (session) => {
       await prepareNamespace(session, { retain: server !== undefined });
       const startSimulator = async () =>
@@ -109,7 +138,8 @@ async function startProcesses(
       if (installation.hosts !== undefined) {
         writeStory(`  provider host ${installation.host}, one of ${installation.hosts.map(({ name }) => name).join(', ')}`);
       }
-      return { installation, webUi: server?.record.webUi };
+      await untilWebUi?.();
+      return { installation, hasOwnServer: server !== undefined };
     });
   });
 }

@@ -14,7 +14,7 @@ import { formatAge } from '../render/age.ts';
 import { renderDescription } from '../render/describe.ts';
 import { renderNext } from '../render/next.ts';
 import { describeNotices } from '../render/notices.ts';
-import { printableLine } from '../render/printable.ts';
+import { printableLine } from '../../domain/printable.ts';
 import { indent, paintLines } from '../render/text.ts';
 import { renderWaits } from '../render/waits.ts';
 import { colorsFor, writeData, type Colors } from '../terminal.ts';

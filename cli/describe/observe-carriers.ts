@@ -1,3 +1,4 @@
+import ipaddr from 'ipaddr.js';
 import type { HostEntry } from '../../domain/hosts/host.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { condition, type Condition } from '../../domain/state/conditions.ts';
@@ -5,6 +6,8 @@ import { CliError } from '../../client/errors.ts';
 import { askInventory } from '../../client/hosts/ask-inventory.ts';
 import { shellWord } from '../../client/shell-word.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
+import { listMachineAddresses } from '../../domain/hosts/firewall.ts';
+import { nameSome } from '../render/text.ts';
 
 const ofBalancer = 'LoadBalancerComplete';
 const ofMachines = 'HostsAnswer';
@@ -15,7 +18,7 @@ const ofMachines = 'HostsAnswer';
  */
 export async function observeCarriers(
   session: TemporalSession,
-  { allocation, identity, machines }: Pick<ClusterState, 'allocation' | 'identity' | 'machines'>,
+  { allocation, desired, identity, machines }: Pick<ClusterState, 'allocation' | 'desired' | 'identity' | 'machines'>,
 ): Promise<readonly Condition[]> {
   const carriers = allocation?.loadBalancer?.hosts;
   if (carriers === undefined && machines.every(({ ssh }) => ssh === undefined)) return [];
@@ -32,6 +35,7 @@ export async function observeCarriers(
     return [
       ...(isShort ? [condition(ofBalancer, 'False', { reason: 'HostMissing', message })] : down),
       ...describeDown(ofMachines, claimed),
+      ...(desired.firewall === undefined ? recommendFirewall(claimed) : []),
     ];
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
@@ -59,4 +63,16 @@ function describeDown(type: string, entries: readonly HostEntry[]): readonly Con
       ? `. If its address has changed: slipway host add ADDRESS --name ${shellWord(name)} --user ${shellWord(user)} --key-file FILE`
       : '';
   return [condition(type, 'False', { reason: 'HostDown', message: `${told.join('; ')}${next}`, since })];
+}
+
+function recommendFirewall(entries: readonly HostEntry[]): readonly Condition[] {
+  const exposed = listMachineAddresses(entries).filter(isPublic);
+  if (exposed.length === 0) return [];
+  const message = `anybody who reaches ${nameSome(exposed, 3)} can send packets into the Pod network. Apply firewall: true in the ClusterSafeguards`;
+  return [condition('PortsClosed', 'False', { reason: 'PublicAddresses', message })];
+}
+
+/** True if anybody on the internet may be able to send packets to this address. */
+function isPublic(address: string): boolean {
+  return (ipaddr.IPv4.isValidFourPartDecimal(address) || ipaddr.IPv6.isValid(address)) && ipaddr.parse(address).range() === 'unicast';
 }

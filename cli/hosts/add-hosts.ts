@@ -11,6 +11,8 @@ import { withTemporal } from '../with-temporal.ts';
 import { readPrivateKey } from './private-key.ts';
 import { readHosts } from './read-hosts.ts';
 import { tellAdded, terminalDialog } from './terminal-dialog.ts';
+import { warnIfOpen } from '../local/closing.ts';
+import { localHome } from '../../client/local/home.ts';
 
 type JumpFlags = { readonly jump?: string; readonly jumpKeyFile?: string; readonly jumpFingerprint?: string };
 
@@ -32,6 +34,7 @@ export type AddFlags = JumpFlags & {
  * @throws UsageError before anything is sent; ConflictError or HostUnfitError if the host is refused
  */
 export async function addHost(address: string, flags: AddFlags): Promise<void> {
+  warnIfOpen(localHome());
   const { keyFile: _path, jumpKeyFile, ...described } = orRefuse(readHost(toFields({ ...flags, address }), 1));
   if (typeof described.jumpHost !== 'object' && (jumpKeyFile ?? described.jumpHostKey) !== undefined) {
     throw new UsageError({ what: '--jump-key-file and --jump-fingerprint need a jump host in --jump', unchanged: 'nothing was sent' });
@@ -95,6 +98,7 @@ export type ImportFlags = JumpFlags &
  * @throws InvalidManifestError before anything is sent; PartialError if hosts are refused
  */
 export async function importHosts(flags: ImportFlags): Promise<void> {
+  warnIfOpen(localHome());
   const { user, keyFile, pool, jump, jumpKeyFile, jumpFingerprint } = flags;
   const ofJump = orRefuse(readHostFields(toFields(defined({ jump, jumpKeyFile, jumpFingerprint })), 1));
   const defaults = { ...defined({ user, keyFile, pool }), ...ofJump };

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -15,6 +16,10 @@ export type PortUse = {
   readonly flag: string;
   readonly variable: string;
 };
+
+export function webUiPort(port: number): PortUse {
+  return { port, purpose: "Temporal's Web UI", flag: '--ui-port', variable: 'SLIPWAY_UI_PORT' };
+}
 
 /**
  * Checks that ports are free.
@@ -58,6 +63,17 @@ async function bindOnce(port: number): Promise<string | undefined> {
     server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
     server.listen({ port, host: '127.0.0.1', exclusive: true }, () => server.close(() => resolve(undefined)));
   });
+}
+
+/** Returns different ports of 127.0.0.1 that are free now. */
+export async function findFreePorts(count: number): Promise<readonly number[]> {
+  const probes = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(probes.map((probe) => once(probe, 'listening')));
+  const ports = probes
+    .map((probe) => probe.address())
+    .map((address) => (typeof address === 'object' && address !== null ? address.port : 0));
+  await Promise.all(probes.map((probe) => once(probe.close(), 'close')));
+  return ports;
 }
 
 /**

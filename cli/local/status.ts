@@ -36,6 +36,10 @@ export type LocalStatus = {
   readonly store: string;
   /** The program that starts Slipway again after a reboot or a crash. */
   readonly service: 'systemd' | 'launchd' | 'none';
+  /** Whether the server of `slipway up` asks for credentials; undefined if none runs. */
+  readonly closed?: boolean;
+  /** Address of the Web UI that the worker names in its notices. */
+  readonly webUi?: string;
   readonly components: readonly ComponentStatus[];
 };
 
@@ -46,17 +50,22 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
   const webUi = record?.webUi;
   const components: ComponentStatus[] = [];
   let address = record?.address;
+  let installation: InstallationDescription | undefined;
   try {
     const target = resolveTarget();
     ({ address } = target);
     const session = await openSession(target, { patienceMs: 5_000, reporter: terminalReporter });
     try {
       const version = await fetchTemporalVersion(session);
-      const isStuck = target.origin === 'local' && (await hasStuckDatabase(target.address));
+      const isStuck = target.origin === 'local' && (await hasStuckDatabase(target.connection));
       const state = isStuck ? 'cannot use its database any more; run: slipway up' : 'answers';
       components.push({ ...server, name: 'temporal', healthy: !isStuck, state, address: target.address, version });
-      if (target.origin === 'local' && webUi !== undefined) components.push(await webUiStatus(webUi));
-      components.push(...(await workerStatus(home, session)));
+      if (target.origin === 'local' && webUi !== undefined) {
+        components.push({ ...processFacts(home, 'web-ui'), ...(await webUiStatus(webUi)) });
+      }
+      const worker = await workerStatus(home, session);
+      components.push(...worker.components);
+      ({ installation } = worker);
     } finally {
       await closeSession(session);
     }
@@ -71,7 +80,15 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
   const full = findFullDisk(home);
   if (full !== undefined) components.push({ name: 'disk', healthy: false, state: `no room is left at ${full.disk}`, address: full.folder });
   const store = runningRecord(home, 'worker')?.store ?? shownStore(home);
-  return { healthy: components.every(({ healthy }) => healthy), home: home.root, store, service, components };
+  const closed = server.pid === undefined ? undefined : record?.isClosed === true;
+  return {
+    healthy: components.every(({ healthy }) => healthy),
+    home: home.root,
+    store,
+    service,
+    ...defined({ closed, webUi: installation?.webUi }),
+    components,
+  };
 }
 
 function serviceStatus(home: LocalHome): ComponentStatus {
@@ -92,21 +109,25 @@ async function webUiStatus(address: string): Promise<ComponentStatus> {
   }
 }
 
-async function workerStatus(home: LocalHome, session: TemporalSession): Promise<readonly ComponentStatus[]> {
+async function workerStatus(
+  home: LocalHome,
+  session: TemporalSession,
+): Promise<{ components: readonly ComponentStatus[]; installation?: InstallationDescription }> {
   const facts = processFacts(home, 'worker');
   try {
     const [installation, unmanaged] = await Promise.all([
       describeInstallation(session, WORKER_TIMEOUT_MS, readRecord(home, 'worker')?.host),
       listUnmanaged(session, WORKER_TIMEOUT_MS),
     ]);
-    return [
+    const components = [
       { ...facts, name: 'worker', healthy: true, state: 'answers', version: installation.workerVersion },
       dockerStatus(installation, facts.pid === undefined ? undefined : otherEngineHere(installation)),
       ...(await Promise.all((installation.hosts ?? []).map((host) => hostStatus(session, host)))).flat(),
       ...unmanaged.map(({ subject: name, reason: state }) => ({ name, healthy: false, state })),
     ];
+    return { components, installation };
   } catch (error) {
-    return [{ ...facts, name: 'worker', healthy: false, state: messageOf(error) }];
+    return { components: [{ ...facts, name: 'worker', healthy: false, state: messageOf(error) }] };
   }
 }
 

@@ -16,14 +16,22 @@ const SIMULATOR_GRACE_MS = 10_000;
 
 type StopOutcome = 'stopped' | 'killed' | 'not running';
 
-/** Stops the worker, the simulator and Temporal's server, in this order, and prints a line for each. */
+/** Stops the worker, the simulator and Temporal's server with its Web UI, in this order, and prints a line for each. */
 export async function stopProcesses(home: LocalHome): Promise<void> {
   await withHomeLock(home, async () => {
     tell('worker', await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS }));
     const simulator = await stopRecorded({ home, name: 'simulator', graceMs: SIMULATOR_GRACE_MS });
     if (simulator !== 'not running') tell('simulator', simulator);
+    await stopWebUi(home);
     tell("Temporal's server", await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS }));
   });
+}
+
+export const webUiProcesses = ['web-ui-gate', 'web-ui'] as const;
+
+/** Stops the Web UI of a closed installation. It has nothing to save. */
+export async function stopWebUi(home: LocalHome): Promise<void> {
+  await Promise.all(webUiProcesses.map((name) => stopRecorded({ home, name, graceMs: 0 })));
 }
 
 function tell(what: string, outcome: StopOutcome): void {

@@ -1,12 +1,15 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf, SetupError } from '../../client/errors.ts';
 import { isServing } from '../../client/temporal/listening.ts';
+import { findFreePorts } from './ports.ts';
+import { searchAttributes } from '../../client/temporal/search-attributes.ts';
+
+export const searchAttributeArgs = Object.entries(searchAttributes).map(([name, type]) => `--search-attribute=${name}=${type}`);
 
 /** The latest addition to the schema of the pinned Temporal. A database without it is from an older one. */
 const NEWEST_TABLE = 'current_chasm_executions';
@@ -14,21 +17,25 @@ const NEWEST_TABLE = 'current_chasm_executions';
 /**
  * Gives the database of an older development server the schema of `program`, which never migrates a database itself. Copies all rows into a
  * new database, and replaces the old file only when the copy is complete. No server may be using the database.
+ * Creates a missing database, with the namespace "default", if `creates` is set.
  * @returns false if there was nothing to migrate
  * @throws SetupError
  */
-export async function migrateTemporalDatabase(program: string, path: string): Promise<boolean> {
-  if (!existsSync(path)) return false;
+export async function migrateTemporalDatabase(program: string, path: string, { creates = false } = {}): Promise<boolean> {
+  const exists = existsSync(path);
+  if (!exists && !creates) return false;
   const folder = `${path}.new`;
   try {
-    if ((await withDatabase(path, tablesOf)).includes(NEWEST_TABLE)) return false;
+    if (exists && (await withDatabase(path, tablesOf)).includes(NEWEST_TABLE)) return false;
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder);
     const copy = join(folder, 'temporal.db');
     await createDatabase(program, copy);
-    await withDatabase(copy, (database) => copyRows(database, path));
+    await withDatabase(copy, (database) => (exists ? copyRows(database, path) : tablesOf(database)));
+    // The log of a deleted database would corrupt the new one.
+    for (const ending of ['-wal', '-shm']) rmSync(`${path}${ending}`, { force: true });
     renameSync(copy, path);
-    return true;
+    return exists;
   } catch (cause) {
     throw new SetupError({
       what: `Temporal's database cannot be prepared for this version of Temporal: ${messageOf(cause)}`,
@@ -40,6 +47,11 @@ export async function migrateTemporalDatabase(program: string, path: string): Pr
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Deletes the addresses of the last server's services. The next one would try to reach them, and so start seconds later. */
+export function forgetMembers(path: string): Promise<void> {
+  return withDatabase(path, (database) => database.exec('delete from cluster_membership'));
 }
 
 async function withDatabase<Result>(path: string, use: (database: DatabaseSync) => Result): Promise<Result> {
@@ -61,9 +73,9 @@ function tablesOf(database: DatabaseSync, schema = 'main'): string[] {
 
 /** Runs the server until it has created its database, which is the only way to get its schema. Uses a port that no client knows. */
 async function createDatabase(program: string, path: string): Promise<void> {
-  const port = await findFreePort();
+  const [port] = await findFreePorts(1);
   const args = ['server', 'start-dev', '--headless', '--ip=127.0.0.1', `--port=${port}`, `--db-filename=${path}`, '--log-level=never'];
-  const server = spawn(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+  const server = spawn(program, [...args, ...searchAttributeArgs], { stdio: ['ignore', 'ignore', 'inherit'] });
   await once(server, 'spawn');
   const closed = once(server, 'close');
   while (!(await isServing(`127.0.0.1:${port}`))) {
@@ -73,14 +85,6 @@ async function createDatabase(program: string, path: string): Promise<void> {
   }
   server.kill('SIGKILL');
   await closed;
-}
-
-async function findFreePort(): Promise<number> {
-  const probe = createServer().listen(0, '127.0.0.1');
-  await once(probe, 'listening');
-  const address = probe.address();
-  await once(probe.close(), 'close');
-  return typeof address === 'object' && address !== null ? address.port : 0;
 }
 
 function copyRows(database: DatabaseSync, from: string): void {

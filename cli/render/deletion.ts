@@ -3,7 +3,7 @@ import { claimsOf, describeClaims } from '../../domain/state/machine-data.ts';
 import type { ClusterObservation } from '../../domain/state/observation.ts';
 import type { PlanOutputFlags } from '../output.ts';
 import { formatAge } from './age.ts';
-import { printableLine } from './printable.ts';
+import { printableLine } from '../../domain/printable.ts';
 
 type Deletion = {
   readonly data: ClusterObservation['data'];

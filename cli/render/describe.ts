@@ -20,6 +20,7 @@ const alwaysShown: ReadonlySet<string> = new Set([
   'VersionSupported',
   'LoadBalancerComplete',
   'HostsAnswer',
+  'PortsClosed',
   'ProbesSucceed',
 ]);
 

@@ -1,7 +1,7 @@
 import type { ClusterHistory, HistoryItem } from '../history/history.ts';
 import type { Colors } from '../terminal.ts';
 import { formatDuration, formatTime } from './age.ts';
-import { printableLine } from './printable.ts';
+import { printableLine } from '../../domain/printable.ts';
 import { describeGaveUp, historyVerb, warningsOf } from './step-label.ts';
 import { renderColumns } from './table.ts';
 import { firstLine } from './text.ts';

@@ -9,7 +9,7 @@ import type { Colors } from '../terminal.ts';
 import type { PoolView } from '../views/pool-view.ts';
 import { formatAge } from './age.ts';
 import type { ListingOptions } from './listings.ts';
-import { printableLine } from './printable.ts';
+import { printableLine } from '../../domain/printable.ts';
 import { renderColumns, renderFields, renderTable } from './table.ts';
 
 export function renderHosts(entries: readonly HostEntry[], { wide, now }: ListingOptions): string {
@@ -75,6 +75,7 @@ export function renderHost(entry: HostEntry, colors: Colors, now: number): strin
     State: stateOfHost(entry).state,
     Use: claim && `${use} of cluster ${claim.cluster.name} for ${formatAge(now - claim.at)}`,
     Made: ordered && `${formatAge(now - ordered.since)} ago for cluster ${ordered.cluster}, as ${printableLine(ordered.machineId)}`,
+    'Former use': host.formerUses?.map(({ role, cluster }) => `${role} of cluster ${cluster.name}`),
     [outage?.isUnknown === true ? 'Unknown' : 'Down']: claim && outage && note(outage),
     Cordoned: cordoned && note(cordoned),
     Quarantined: quarantined && note(quarantined),

@@ -1,4 +1,4 @@
-import { printable } from './printable.ts';
+import { printable } from '../../domain/printable.ts';
 
 /** HTML markup that Slipway has created. All other text is escaped when it is inserted. */
 export class Html {

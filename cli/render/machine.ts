@@ -2,7 +2,7 @@ import { describeAddress, sshAddress } from '../../domain/network/reach.ts';
 import { kindOf } from '../../domain/state/owner.ts';
 import type { MachineConditions } from '../../domain/status/machine-conditions.ts';
 import { formatAge } from './age.ts';
-import { printableLine } from './printable.ts';
+import { printableLine } from '../../domain/printable.ts';
 import { renderColumns, renderFields } from './table.ts';
 import { indent } from './text.ts';
 

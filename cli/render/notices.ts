@@ -1,6 +1,6 @@
 import type { ToldNotice } from '../../domain/state/notice.ts';
 import { formatAge } from './age.ts';
-import { printableLine } from './printable.ts';
+import { printableLine } from '../../domain/printable.ts';
 
 /** Returns an empty line and then one line for each webhook notification of a cluster, with its delivery status. */
 export function describeNotices(notices: readonly ToldNotice[], now: number): readonly string[] {

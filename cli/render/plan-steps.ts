@@ -79,7 +79,10 @@ function describePart(steps: readonly ProjectedStep[]): readonly Paragraph[] {
   const [first] = kinds;
   if (first === undefined) return [];
   const verbs = kinds.map((kind) => stepKinds[kind].shown.short ?? stepKinds[kind].shown.plan).join(', ');
-  const text = addsMachine(first) ? verbs : `${verbs}: ${nameSome(machinesOf(steps))}`;
+  const hosts = steps.flatMap(({ host }) => host ?? []);
+  const text = addsMachine(first)
+    ? `${verbs}${hosts.length === 0 ? '' : `: on ${nameSome(hosts, 10)}`}`
+    : `${verbs}: ${nameSome(machinesOf(steps))}`;
   return [{ lead: `    ${stepKinds[first].shown.mark} `, text }, ...describeReasons(steps, '      ')];
 }
 
@@ -131,7 +134,7 @@ function stepRow(step: ProjectedStep): TreeNode {
   return {
     cells: [
       segment(`${mark} ${step.machine ?? step.release ?? 'cluster'}`, styles[mark]),
-      segment(verb),
+      segment(step.host === undefined ? verb : `${verb} on ${step.host}`),
       segment(quorum === undefined ? '' : describeChange(quorum)),
       segment(step.reasons.join('; '), 'dim'),
     ],

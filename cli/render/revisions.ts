@@ -1,7 +1,7 @@
 import type { RevisionSummary } from '../../domain/commands/revision-history.ts';
 import type { Colors } from '../terminal.ts';
 import { formatTime } from './age.ts';
-import { printable, printableLine } from './printable.ts';
+import { printable, printableLine } from '../../domain/printable.ts';
 import { renderColumns } from './table.ts';
 
 /** Returns the table of `rollout history`: the revisions of a specification, newest last, as in kubectl. */

@@ -1,7 +1,7 @@
 import type { OwnerRollout } from '../../domain/status/rollout-status.ts';
 import type { Colors } from '../terminal.ts';
 import type { ShownRollout } from '../views/rollout-view.ts';
-import { printableLine } from './printable.ts';
+import { printableLine } from '../../domain/printable.ts';
 import { renderColumns } from './table.ts';
 
 /** Returns a table with the replica counts of each control plane and MachineDeployment, followed by what their rollouts wait for. */

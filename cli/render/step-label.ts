@@ -1,6 +1,6 @@
 import type { PhaseRecord, Step } from '../../domain/state/step.ts';
 import { isStepKind, stepKinds } from '../../domain/steps/step-kinds.ts';
-import { printableLine } from './printable.ts';
+import { printableLine } from '../../domain/printable.ts';
 
 /** Returns the name of a step in trees, lines and timings, for example "demo-cp-x2f9k kubeadm init" or "add-ons". */
 export function stepLabel(step: Pick<Step, 'kind' | 'machine' | 'release'>): string {

@@ -1,3 +1,5 @@
+import { printable, printablePart } from '../../domain/printable.ts';
+
 /** Text of a cell, and the function that colours it. Only the text counts for the column's width. */
 export type Cell = string | { readonly text: string; readonly paint: (text: string) => string };
 
@@ -29,7 +31,11 @@ export function renderColumns<Item>(items: readonly Item[], columns: Columns<Ite
 export function renderFields(fields: Readonly<Record<string, string | readonly string[] | undefined>>): string {
   const width = Math.max(...Object.keys(fields).map((label) => label.length)) + 3;
   return Object.entries(fields)
-    .flatMap(([label, values = []]) => [values].flat().map((value, index) => (index === 0 ? `${label}:` : '').padEnd(width) + value))
+    .flatMap(([label, values = []]) =>
+      [values]
+        .flat()
+        .map((value, index) => (index === 0 ? `${label}:` : '').padEnd(width) + printable(value).replaceAll('\n', '\n'.padEnd(width + 1))),
+    )
     .join('\n');
 }
 
@@ -46,5 +52,5 @@ function renderLine(line: readonly Cell[], widths: readonly number[]): string {
 }
 
 function textOf(cell: Cell): string {
-  return typeof cell === 'string' ? cell : cell.text;
+  return printablePart(typeof cell === 'string' ? cell : cell.text);
 }

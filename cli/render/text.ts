@@ -1,4 +1,5 @@
 import type { Colors } from '../terminal.ts';
+import { printablePart } from '../../domain/printable.ts';
 
 export type Style = 'plain' | 'dim' | 'bold' | 'green' | 'red' | 'yellow' | 'cyan';
 export type Segment = { readonly text: string; readonly style: Style };
@@ -6,7 +7,7 @@ export type Segment = { readonly text: string; readonly style: Style };
 export type Line = readonly Segment[];
 
 export function segment(text: string, style: Style = 'plain'): Segment {
-  return { text, style };
+  return { text: printablePart(text), style };
 }
 
 /** Returns coloured lines, each cut to `width` columns if given, without a final line break. */

@@ -4,7 +4,7 @@ import { explainWait, type ExplainedWait } from '../../domain/holds/explained-wa
 import type { Colors } from '../terminal.ts';
 import { formatAge } from './age.ts';
 import { renderNext } from './next.ts';
-import { printableLine } from './printable.ts';
+import { printableLine } from '../../domain/printable.ts';
 import { indent } from './text.ts';
 
 /** Largest number of lines that the CLI prints to explain one wait. `describe` prints a failed command's complete output separately. */

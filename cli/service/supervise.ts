@@ -7,7 +7,7 @@ import { processIdentity } from '../../client/local/process-identity.ts';
 import { isRunning, readRecord, removeRecord, runningRecord, writeRecord, type ProcessRecord } from '../../client/local/process-record.ts';
 import { slipwayVersion } from '../../client/version.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
-import { stopProcesses } from '../local/stop-process.ts';
+import { stopProcesses, webUiProcesses } from '../local/stop-process.ts';
 import { withSignalHandler } from '../signals.ts';
 import { writeStory } from '../terminal.ts';
 import { serviceName } from './service-manager.ts';
@@ -94,7 +94,11 @@ function isWritten(write: () => void): boolean {
 
 function hasCrashed(home: LocalHome): boolean {
   const [worker, server] = [runningRecord(home, 'worker'), readRecord(home, 'temporal')];
-  return worker === undefined || (server?.address === worker.address && !isRunning(server));
+  if (worker === undefined) return true;
+  return (
+    server?.address === worker.address &&
+    (!isRunning(server) || (server.isClosed === true && webUiProcesses.some((name) => !runningRecord(home, name))))
+  );
 }
 
 /** Runs `slipway up` in a new process, because Slipway's code may have been upgraded since the service started. */

@@ -3,6 +3,8 @@ import type { TemporalSession } from '../temporal/session.ts';
 import { bringHosts, findNewHosts } from './bring-hosts.ts';
 import type { HostDialog } from './host-dialog.ts';
 import { savePools, saveProbes } from './send-hosts.ts';
+import type { ComingHost } from '../../domain/hosts/project-hosts.ts';
+import { defined } from '../../api/defined.ts';
 
 /** What an apply changes in the inventory before it changes a cluster. */
 export type InventoryPlan = {
@@ -53,4 +55,13 @@ export async function planInventory(
 /** Clusters that share a pool each bring a copy of it. */
 function distinct<Item>(items: readonly Item[]): readonly Item[] {
   return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
+}
+/** Returns what a plan must know of a manifest's hosts to choose among them. */
+export function listComingHosts({ hosts = [] }: Pick<ParsedManifest, 'hosts'>): readonly ComingHost[] {
+  return hosts.map(({ name, pool, labels, failureDomain, reuseForControlPlane }) => ({
+    name,
+    pool,
+    labels,
+    ...defined({ failureDomain, reuseForControlPlane }),
+  }));
 }

@@ -12,6 +12,8 @@ export type LocalHome = {
   readonly run: string;
   readonly logs: string;
   readonly database: string;
+  /** Folder with the certificate of a closed installation's server, and the public keys of its tokens. */
+  readonly credentials: string;
   /**
    * Address of the store, which holds everything that must survive the loss of Temporal's database. It comes from SLIPWAY_STORE; default: a
    * folder in `root`. The address is not validated yet, and may contain a password.
@@ -26,6 +28,7 @@ export function localHome(env: NodeJS.ProcessEnv = process.env): LocalHome {
     run: join(root, 'run'),
     logs: join(root, 'logs'),
     database: join(root, 'temporal.db'),
+    credentials: join(root, 'credentials'),
     store: storeLocation(readVariable('SLIPWAY_STORE', env) ?? join(root, 'store')),
   };
 }

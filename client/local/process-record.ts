@@ -4,7 +4,7 @@ import type { LocalHome } from './home.ts';
 import { processIdentity } from './process-identity.ts';
 import { readJsonFields } from './read-files.ts';
 
-export type LocalProcessName = 'temporal' | 'worker' | 'simulator' | 'service';
+export type LocalProcessName = 'temporal' | 'web-ui' | 'web-ui-gate' | 'worker' | 'simulator' | 'service';
 
 /** Record of a process that `slipway up` started, stored in `$SLIPWAY_HOME/run/<name>.json`. */
 export type ProcessRecord = {
@@ -20,6 +20,8 @@ export type ProcessRecord = {
   readonly namespace?: string;
   /** Address of the Web UI, for example "http://127.0.0.1:8233". */
   readonly webUi?: string;
+  /** True if Temporal's server asks for credentials. */
+  readonly isClosed?: boolean;
   readonly version: string;
   /** Version number of the worker's workflow code (`workflowGeneration`). Workers before generation 6 do not record it. */
   readonly generation?: number;

@@ -1,5 +1,6 @@
 import { connect as connectSocket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ConnectionOptions } from 'node:tls';
 import type { Reporter } from '../reporter.ts';
 import { hostOf } from './proxies.ts';
 
@@ -30,18 +31,28 @@ export async function untilAnswered<T>(address: string, answer: Promise<T>, repo
 }
 
 /**
- * Returns whether a server completes an HTTP/2 handshake without TLS. Use this, not `accepts`, to wait for `temporal server start-dev`:
+ * Returns whether a server completes an HTTP/2 handshake, with TLS if `tls` is given. Use this, not `accepts`, to wait for `temporal server start-dev`:
  * that command opens and closes its port once before it starts the server, to check that the port is free.
  */
-export async function isServing(address: string, timeoutMs = 2_000): Promise<boolean> {
+export async function isServing(address: string, timeoutMs = 2_000, tls?: ConnectionOptions): Promise<boolean> {
   const http2 = await import('node:http2');
-  const session = http2.connect(`http://${address}`);
+  const session = tls === undefined ? http2.connect(`http://${address}`) : http2.connect(`https://${address}`, tls);
   return new Promise<boolean>((resolve) => {
     session.setTimeout(timeoutMs);
     session.once('remoteSettings', () => resolve(true));
     for (const event of ['error', 'close', 'timeout']) session.on(event, () => resolve(false));
   }).finally(() => session.destroy());
 }
+
+/** Rejects if a server that has not answered a client without TLS for a second completes a TLS handshake. Otherwise waits for `answer`. */
+export async function unlessItNeedsTls<T>(address: string, answer: Promise<T>): Promise<T> {
+  const waited = await Promise.race([answer.then(() => false), delay(1_000, true, { ref: false })]);
+  // The probe sends nothing, so it need not check the certificate.
+  if (waited && (await isServing(address, undefined, { rejectUnauthorized: false }))) throw new TlsNeededError('it asks for TLS');
+  return answer;
+}
+
+export class TlsNeededError extends Error {}
 
 /** Returns whether a server listens at an address. */
 export async function accepts(address: string): Promise<boolean> {

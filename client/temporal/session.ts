@@ -1,8 +1,8 @@
 import type { Connection, WorkflowClient, WorkflowClientInterceptor } from '@temporalio/client';
 import { payloadConverter } from '../../api/encrypted-payloads.ts';
 import { silentReporter, type Reporter } from '../reporter.ts';
-import { tryConnection, untilAnswered } from './listening.ts';
-import { unreachable } from './no-answer.ts';
+import { tryConnection, untilAnswered, TlsNeededError, unlessItNeedsTls } from './listening.ts';
+import { unreachable, needsCredentials } from './no-answer.ts';
 import { loadPayloadKeys } from './payload-keys.ts';
 import { hostOf, isThisHost } from './proxies.ts';
 import { explainRefusal } from './refusal.ts';
@@ -42,14 +42,17 @@ export async function openSession(
   const connection = Connection.lazy({
     ...target.connection,
     interceptors: [retryInterceptor],
-    ...(target.connection.apiKey === undefined ? {} : { apiKey: renewedToken(target.connection.apiKey) }),
+    ...(target.connection.apiKey === undefined ? {} : { apiKey: renewedToken(target.connection.apiKey, target.address) }),
     connectTimeout: isDirect ? patienceMs : CONNECT_TIMEOUT_MS,
     ...(isThisHost(hostOf(target.address)) ? { channelArgs: { 'grpc.enable_http_proxy': 0 } } : {}),
   });
   try {
-    await (isDirect ? untilAnswered(target.address, connection.ensureConnected(), reporter) : connection.ensureConnected());
+    const connecting = connection.ensureConnected();
+    const connected = isDirect && !target.connection.tls ? unlessItNeedsTls(target.address, connecting) : connecting;
+    await (isDirect ? untilAnswered(target.address, connected, reporter) : connected);
   } catch (cause) {
     await connection.close();
+    if (cause instanceof TlsNeededError) throw needsCredentials(target, cause);
     const refused = await explainRefusal(cause);
     if (refused !== undefined) throw refused;
     const isBusy = isDirect && performance.now() - startedAt >= patienceMs && (await tryConnection(target.address)) === undefined;

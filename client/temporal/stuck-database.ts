@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { Connection } from '@temporalio/client';
+import { Connection, type ConnectionOptions } from '@temporalio/client';
 
 /** SQLite's message for a statement that was interrupted. */
 const interrupted = /\binterrupted \(9\)/;
@@ -11,9 +11,9 @@ const pauseMs = 1_000;
  * (https://gitlab.com/cznic/sqlite/-/issues/241). Probes twice, because a single interrupted request is normal. Returns false if the server
  * is merely too busy to answer. The restart loses no data.
  */
-export async function hasStuckDatabase(address: string): Promise<boolean> {
+export async function hasStuckDatabase(options: ConnectionOptions): Promise<boolean> {
   // Omits the Temporal client's default interceptors, because they would retry the failing request until the deadline.
-  const connection = Connection.lazy({ address, interceptors: [] });
+  const connection = Connection.lazy({ ...options, interceptors: [] });
   try {
     if (!(await isInterrupted(connection))) return false;
     await delay(pauseMs);

@@ -33,7 +33,8 @@ export function resolveTarget(env: NodeJS.ProcessEnv = process.env): TemporalTar
   const home = localHome(env);
   const server = readRecord(home, 'temporal');
   if (server !== undefined && isRunning(server)) {
-    return { address: server.address, namespace, origin: 'local', connection: { ...config.connectionOptions, address: server.address } };
+    const { address } = server;
+    return { address, namespace, origin: 'local', connection: { ...loadConfig(address).connectionOptions, address } };
   }
   const worker = readRecord(home, 'worker');
   if (worker === undefined || worker.address === server?.address) throw installationDown(home.root, server?.address);
@@ -47,11 +48,11 @@ export function resolveTarget(env: NodeJS.ProcessEnv = process.env): TemporalTar
 }
 
 /** Returns a function that rereads the Temporal token for each request, because the token may be renewed while a command runs for hours. */
-export function renewedToken(first: string): () => string {
+export function renewedToken(first: string, address: string): () => string {
   let token = first;
   return () => {
     try {
-      token = loadTemporalConfig().connectionOptions.apiKey ?? token;
+      token = loadTemporalConfig(address).connectionOptions.apiKey ?? token;
     } catch {
       // Keeps the previous Temporal token if reading fails, because another program may be replacing Temporal's configuration file right
       // now.
@@ -77,9 +78,9 @@ function installationDown(home: string, lastAddress: string | undefined): Tempor
   });
 }
 
-function loadConfig(): ClientConnectConfig {
+function loadConfig(address?: string): ClientConnectConfig {
   try {
-    return loadTemporalConfig();
+    return loadTemporalConfig(address);
   } catch (cause) {
     throw new SetupError({
       what: `Temporal's client configuration cannot be used: ${messageOf(cause)}`,

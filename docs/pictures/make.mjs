@@ -5,19 +5,19 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 import { findBrowser } from '../../setup/browser.mjs';
-import { slipwayHome } from '../../config/tool-paths.mjs';
 import { screenHtml } from './terminal-screen.mjs';
+import { webUiLink } from '../../cli/local/web-ui.ts';
+import { localHome } from '../../client/local/home.ts';
 
 const folder = fileURLToPath(new URL('.', import.meta.url));
 const slipway = `${process.execPath} ${fileURLToPath(new URL('../../cli/bin.mjs', import.meta.url))}`;
-const { webUi } = JSON.parse(readFileSync(join(slipwayHome(), 'run', 'temporal.json'), 'utf8'));
-const workflows = `${webUi}/namespaces/default/workflows`;
+const link = webUiLink(localHome(), '/namespaces/default/workflows') ?? '';
+const workflows = `${new URL(link).origin}/namespaces/default/workflows`;
 const columns = ['Status', 'Workflow ID', 'Type', 'ClusterPhase', 'KubernetesVersion', 'ClusterHealthy', 'ClusterBlocked'];
 
 const browser = await chromium.launch({
@@ -32,7 +32,7 @@ await page.addInitScript(
 
 page.setDefaultTimeout(60_000);
 // Loads the Web UI beforehand, so that it opens quickly during the create.
-await page.goto(workflows);
+await page.goto(link);
 await page.getByRole('heading', { name: /Workflows/ }).waitFor();
 
 // script(1) gives the command a terminal.

@@ -66,6 +66,7 @@ const missing: Partial<Readonly<Record<StepKind, string>>> = {
   UpdateNodes: 'labels, annotations or taints of Nodes differ from the manifest',
   RotateSecretsKey: 'Secrets are not encrypted with the key of the manifest',
   ConfigureDetector: "node-problem-detector's setup differs from the manifest",
+  ConfigureFirewall: 'the firewall of hosts differs from the manifest',
   ConfigureEgress: 'the proxy or the registries of Machines differ from the manifest',
 };
 

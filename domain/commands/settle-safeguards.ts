@@ -17,7 +17,7 @@ const ofWorkers: readonly SafeguardName[] = ['kubeletServingCertificates', 'priv
  * therefore never replaces a Machine.
  * @param current specification of the cluster; undefined if it does not exist yet
  */
-export function settleSafeguards(manifest: DesiredCluster, current?: DesiredCluster): DesiredCluster {
+export function settleSafeguards({ firewall: asked, ...manifest }: DesiredCluster, current?: DesiredCluster): DesiredCluster {
   const { safeguards: chosen = {}, secretsKey: chosenKey, ...controlPlane } = manifest.controlPlane;
   const usual = (name: SafeguardName): boolean =>
     current === undefined
@@ -25,8 +25,10 @@ export function settleSafeguards(manifest: DesiredCluster, current?: DesiredClus
       : current.controlPlane.safeguards?.[name] === true;
   const on = SAFEGUARD_NAMES.filter((name) => chosen[name] ?? usual(name));
   const secretsKey = chosenKey ?? (on.includes('secretsEncryption') ? (current?.controlPlane.secretsKey ?? 1) : undefined);
+  const firewall = asked ?? (current === undefined ? {} : current.firewall);
   return {
     ...manifest,
+    ...(firewall !== undefined && firewall.isOff !== true && controlPlane.infrastructure.ssh !== undefined && { firewall }),
     controlPlane: { ...controlPlane, ...switchedOn(on), ...withoutEmpty({ secretsKey }) },
     machineDeployments: manifest.machineDeployments.map(({ safeguards: _before, ...deployment }) => ({
       ...deployment,

@@ -4,6 +4,7 @@ import { quote } from '../kubeadm/quote.ts';
 import { balancerPaths, balancerUnits, renderBalancerUnits } from './balancer-units.ts';
 import { cleanMark, cleanScript } from './clean-script.ts';
 import { installTools, lookForTools } from './system/linux.ts';
+import { removeFirewallScript } from './firewall-scripts.ts';
 
 /** On Debian and Ubuntu, installing haproxy or keepalived also starts a service of the same name. */
 const services = ['haproxy', 'keepalived'] as const;
@@ -127,6 +128,7 @@ for unit in ${allUnits}; do ! systemctl is-active --quiet "$unit" || say_left "$
 rm -f ${configFiles.join(' ')}
 rm -f ${unitFiles.join(' ')}
 ${cleanEgress}
+${removeFirewallScript}
 rmdir /etc/slipway 2>/dev/null
 systemctl daemon-reload
 systemctl reset-failed ${allUnits} 2>/dev/null

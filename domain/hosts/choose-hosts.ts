@@ -1,6 +1,6 @@
 import type { HostRequirements } from '../../api/desired-cluster.ts';
 import { selects } from '../../api/label-selector.ts';
-import { architectureOf, type Host, type HostEntry } from './host.ts';
+import { architectureOf, type Host, type HostEntry, describeOtherUse } from './host.ts';
 import { isQuarantined } from './host-state.ts';
 import type { MachineRole } from '../state/machine.ts';
 
@@ -13,6 +13,8 @@ export type HostRequest = {
   readonly role?: MachineRole | 'load-balancer' | 'bastion';
   /** Hash of the required machine specification. A provisioner's host matches only if it was ordered with it; undefined: none does. */
   readonly spec?: string;
+  /** UID of the Machine's cluster. */
+  readonly clusterUid?: string;
 };
 
 /** Requests for hosts, by the name of the Machine that needs one. */
@@ -26,7 +28,7 @@ export type HostChoice = {
 };
 
 /**
- * Assigns a free host to each Machine, trying hosts in alphabetical order. Finds a complete assignment if one exists, by moving a Machine
+ * Assigns a free host to each Machine, trying hosts in the order of `rank`, then by name. Finds a complete assignment if one exists, by moving a Machine
  * to another host when a second Machine has no alternative.
  */
 export function chooseHosts(requests: readonly HostRequest[], entries: readonly HostEntry[]): HostChoice {
@@ -36,7 +38,9 @@ export function chooseHosts(requests: readonly HostRequest[], entries: readonly 
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const holders = new Map<string, HostRequest>();
   const serve = (request: HostRequest, asked: Set<string>): boolean => {
-    const fitting = free.filter((host) => !asked.has(host.name) && refuseRequest(request, host) === undefined);
+    const fitting = free
+      .filter((host) => !asked.has(host.name) && refuseRequest(request, host) === undefined)
+      .toSorted((a, b) => rank(request, a) - rank(request, b));
     const unheld = fitting.find(({ name }) => !holders.has(name));
     if (unheld !== undefined) {
       holders.set(unheld.name, request);
@@ -56,6 +60,12 @@ export function chooseHosts(requests: readonly HostRequest[], entries: readonly 
     chosen: new Map([...holders].map(([host, { machine }]) => [machine, host])),
     without: unserved.map((request) => ({ machine: request.machine, reason: explainLack(request, entries) })),
   };
+}
+
+/** A control plane gets all keys of its cluster, so a host with another former use is its last choice. A worker takes such a host first. */
+function rank({ role, clusterUid }: HostRequest, host: Host): number {
+  if (describeOtherUse(host, clusterUid) === undefined) return 0;
+  return role === 'control-plane' ? 1 : -1;
 }
 
 /** Returns how many Machines with these requirements could get a host now. */
@@ -89,12 +99,15 @@ export function whyUnavailable({ host, claim }: HostEntry): string | undefined {
 }
 
 function refuseRequest(
-  { requirements: { pool, hostSelector }, failureDomain, spec }: Omit<HostRequest, 'machine'>,
+  { requirements: { pool, hostSelector }, failureDomain, spec, role, clusterUid }: Omit<HostRequest, 'machine'>,
   host: Host,
 ): string | undefined {
   if (pool !== undefined && host.pool !== pool) return 'in another pool';
   if (host.ordered !== undefined && host.ordered.spec !== spec) return 'made for other Machines';
   if (hostSelector !== undefined && !selects(hostSelector, host.labels)) return 'without the required labels';
+  if (role === 'control-plane' && host.reuseForControlPlane === false && describeOtherUse(host, clusterUid) !== undefined) {
+    return "barred from control planes by a former use (the pool's reuseForControlPlane)";
+  }
   return failureDomain === undefined || host.failureDomain === failureDomain
     ? undefined
     : `in another failure domain than ${failureDomain}`;

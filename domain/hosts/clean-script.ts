@@ -8,6 +8,7 @@ import { removeClusterKeyScript, hostFolder, softwarePath } from './machine-scri
 import { removeNtpServers } from './ntp-scripts.ts';
 import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from './pod-networks.ts';
 import { dropAddress } from '../kubeadm/virtual-address.ts';
+import { removeFirewallScript } from './firewall-scripts.ts';
 
 /** Pattern for the Kubernetes processes that must be gone from a cleaned host. The kernel stores only 15 characters of a name. */
 const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');
@@ -79,6 +80,7 @@ ${removeDetector}
 ${removeLeases()}
 ${removeNetworks()}
 ${cleanEgress}
+${removeFirewallScript}
 ${restoreContainerd}
 ${removeClusterKeyScript(user)}
 find /var/lib/slipway -mindepth 1 -maxdepth 1 ! -path ${hostFolder} -exec rm -rf {} +

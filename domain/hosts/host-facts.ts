@@ -60,6 +60,8 @@ export type HostFacts = {
   readonly missingTools: readonly string[];
   /** True if a firewall drops incoming packets by default. */
   readonly firewall: boolean;
+  /** Set if the host has the firewall of its cluster. */
+  readonly hasOwnFirewall?: true;
   readonly firewalld?: Firewalld;
   /** "enforcing", or "enforcing-after-boot" if SELinux is permissive only until the next boot; otherwise undefined. */
   readonly selinux?: string;
@@ -127,6 +129,7 @@ export function parseHostFacts(
     },
     missingTools: all('missing-tool'),
     firewall: text('firewall') === 'drops',
+    ...(text('own-firewall') === 'yes' && { hasOwnFirewall: true }),
     clock,
   };
 }

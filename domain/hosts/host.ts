@@ -36,6 +36,10 @@ export type Host = {
   readonly switchedOffAt?: number;
   /** Package repository of the host's pool, from which missing packages are installed; undefined: the host's own sources. */
   readonly packageRepository?: PackageRepository;
+  /** False if the host's pool keeps control planes off hosts that have had another use. */
+  readonly reuseForControlPlane?: false;
+  /** The host's last two different uses since Slipway added or reinstalled it. Cleaning does not remove what root may have left there. */
+  readonly formerUses?: readonly HostUse[];
   /** Problems that the latest host check found. If one is a failure, no Machine gets the host until a later check passes. */
   readonly findings?: readonly HostFinding[];
   /** Set if a user has taken the host out of use. No Machine gets it then. */
@@ -47,6 +51,8 @@ export type Host = {
   /** Set if the pool's provisioner has made the host. */
   readonly ordered?: OrderedHost;
 };
+
+export type HostUse = { readonly cluster: Pick<ClusterIdentity, 'name' | 'uid'>; readonly role: MachineRole | 'load-balancer' };
 
 export type OrderedHost = {
   /** Hash of the machine specification that the host was ordered with. Only Machines that request the same hash get the host. */
@@ -122,4 +128,19 @@ export function architectureOf({ facts }: Host): string | undefined {
 /** Returns the start of an image's commit, for people to read. */
 export function shortCommit(commit: string | undefined): string {
   return commit?.slice(0, 12) ?? 'unknown';
+}
+
+/** Returns the host as it is after the claim has ended. Of two different uses, one always matters to `describeOtherUse`. */
+export function afterUse(host: Host, { cluster: { name, uid }, machine, made }: HostClaim): Host {
+  const role = machine === undefined ? 'load-balancer' : made?.role;
+  if (role === undefined) return host;
+  const others = (host.formerUses ?? []).filter((use) => use.cluster.uid !== uid || use.role !== role);
+  return { ...host, formerUses: [...others.slice(-1), { cluster: { name, uid }, role }] };
+}
+
+/** Returns why a host deserves less trust as a control plane of this cluster, such as "was a worker of cluster demo". */
+export function describeOtherUse({ formerUses = [] }: Host, clusterUid: string | undefined): string | undefined {
+  const use = formerUses.findLast(({ cluster, role }) => cluster.uid !== clusterUid || role !== 'control-plane');
+  if (use === undefined) return undefined;
+  return `was a ${use.role.replace('-', ' ')} of ${use.cluster.uid === clusterUid ? 'this cluster' : `another cluster, ${use.cluster.name}`}`;
 }

@@ -5,6 +5,7 @@ import { forEachNetwork } from './pod-networks.ts';
 import { namePackageManager } from './system/linux.ts';
 import { isUsrReadOnly } from './system/read-only-usr.ts';
 import { sayImage } from './system/ostree.ts';
+import { firewallFolder } from './firewall-scripts.ts';
 
 /** Tools that Slipway does not install, because it needs them earlier: to check, prepare and clean a host. */
 export const hostTools = ['ip', 'ss', 'sysctl', 'pgrep', 'awk', 'bash', 'find', 'flock', 'xargs'];
@@ -88,6 +89,7 @@ ${forEachNetwork('say cluster-network "$file"')}
 [ ! -s ${clusterKeyPath} ] || say cluster-manager slipway
 say cluster-server "$(sed -n 's/^ *server: *//p' /etc/kubernetes/kubelet.conf 2>/dev/null | head -n 1)"
 ! { nft list chains; iptables -w 2 -S INPUT; } 2>/dev/null | grep -qE 'hook input .*policy drop|^-P INPUT DROP' || say firewall drops
+[ ! -d ${firewallFolder} ] || say own-firewall yes
 ${lookAtFirewalld}
 ! grep -qsx 1 /sys/fs/selinux/enforce || say selinux enforcing
 [ ! -e /sys/fs/selinux/enforce ] || ! grep -qs '^SELINUX=enforcing' /etc/selinux/config || say selinux enforcing-after-boot

@@ -1,6 +1,6 @@
 import { DEFAULT_HOST } from '../../api/defaults.ts';
 import { defined } from '../../api/defined.ts';
-import { nameHost, type PackageRepository } from '../../api/host-pool.ts';
+import { nameHost } from '../../api/host-pool.ts';
 import { checkObjectName } from '../../api/validation/names.ts';
 import type { Host, HostClaim, HostEntry } from './host.ts';
 import type { ListedHost } from './import/listed-host.ts';
@@ -56,7 +56,13 @@ export function matchHost(
     );
   }
   const before = known?.host;
-  const { packageRepository: _repository, nodeAddress: _named, jumpHost: stored, ...former }: Partial<Host> = before ?? {};
+  const {
+    packageRepository: _repository,
+    reuseForControlPlane: _reuse,
+    nodeAddress: _named,
+    jumpHost: stored,
+    ...former
+  }: Partial<Host> = before ?? {};
   const { failureDomain: _domain, power: _power, reinstall: _reinstall, ...lasting } = former;
   const jumpHost = described.isWhole === true || described.jumpHost !== undefined ? undefined : stored;
   const isElsewhere = before?.address !== address || before.port !== port;
@@ -74,6 +80,11 @@ export function matchHost(
   // A worker that moves to another SSH address may change its Node's address too.
   const refusal = known && before?.address === address ? refuseNewNodeAddress(known, nodeAddress) : undefined;
   if (refusal !== undefined) return refusal;
+  // A host that a command adds inherits the pool's settings from another host of the pool.
+  const neighbours = entries.flatMap(({ host }) =>
+    described.isWhole !== true && host.pool === (pool ?? before?.pool ?? 'default') ? host : [],
+  );
+  const ofPool = [described, ...neighbours];
   return {
     host: {
       labels: {},
@@ -91,7 +102,8 @@ export function matchHost(
         reinstall,
         jumpHost,
         nodeAddress,
-        packageRepository: findRepository(described, pool ?? before?.pool, entries),
+        packageRepository: ofPool.find((each) => each.packageRepository)?.packageRepository,
+        reuseForControlPlane: ofPool.find((each) => each.reuseForControlPlane === false)?.reuseForControlPlane,
       }),
     },
     ...defined({ known }),
@@ -131,16 +143,6 @@ function refuseNewNodeAddress({ host, claim }: HostEntry, named: string | undefi
     `To keep it, name ${used} as the host's node address`,
     howToFree(host.name, claim),
   ]);
-}
-
-/** Returns a host's package repository. A host added by command without one inherits the repository of another host in its pool. */
-function findRepository(
-  { packageRepository: own, isWhole }: DescribedHost,
-  pool = 'default',
-  entries: readonly HostEntry[],
-): PackageRepository | undefined {
-  if (own !== undefined || isWhole === true) return own;
-  return entries.find(({ host }) => host.pool === pool && host.packageRepository !== undefined)?.host.packageRepository;
 }
 
 function refuse(what: string, next: readonly string[]): { readonly refused: HostRefusal } {

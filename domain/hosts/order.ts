@@ -171,13 +171,13 @@ export function isPreparedFor(order: Order, pool: PoolState): boolean {
   return preparedFor === preparationHash(pool) || (isDirect && preparedFor === preparationHash({ parameters: pool.parameters }));
 }
 
-/** Adds the machine specification's hash to a host request, so that hosts ordered from a provisioner can match the request. */
+/** Adds the cluster and the machine specification's hash to a host request, so that hosts ordered from a provisioner can match it. */
 export function withSpec<Request extends Need>(
   request: Request,
   cluster: Pick<ClusterIdentity, 'uid'>,
   pools: readonly PoolState[],
 ): Request {
-  return { ...request, ...defined({ spec: findSpec(request, cluster, pools)?.spec.hash }) };
+  return { ...request, clusterUid: cluster.uid, ...defined({ spec: findSpec(request, cluster, pools)?.spec.hash }) };
 }
 
 /** Returns the beginning of the IDs of a cluster's orders. Random letters and digits follow it. */

@@ -51,7 +51,8 @@ export function planReach(hosts: readonly SeenHost[], { node, controlPlane, pods
     return [
       claim === undefined
         ? { host, address, opened: [...ports.filter((port) => !isTaken(port)).map(tcp), udp(pods)], used: [] }
-        : { host, address, opened: [], used: ports.filter(isTaken).map(tcp) },
+        : // The firewall of a cluster admits another host only when that joins.
+          { host, address, opened: [], used: facts?.hasOwnFirewall === true ? [] : ports.filter(isTaken).map(tcp) },
     ];
   });
 }

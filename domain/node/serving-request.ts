@@ -1,4 +1,5 @@
 import type { Machine } from '../state/machine.ts';
+import type { ClusterAllocation } from '../network/cluster-network.ts';
 
 /** A CertificateSigningRequest for the signer kubernetes.io/kubelet-serving. */
 export type ServingRequest = {
@@ -12,7 +13,10 @@ export type ServingRequest = {
   readonly names: readonly string[];
 };
 
-export type ServingMachine = Pick<Machine, 'name' | 'address' | 'ssh'>;
+export type ServingMachine = Pick<Machine, 'name' | 'address' | 'ssh'> & {
+  /** Addresses and names that the Machine gets no certificate for, even if they are its own. */
+  readonly refused?: readonly string[];
+};
 
 const servingUsages: readonly string[] = ['digital signature', 'key encipherment', 'server auth'];
 
@@ -30,7 +34,8 @@ export function decideServingRequest(
   }
   // A cloud controller manager also gives the Node the public address at which Slipway reaches the host.
   const reached = machine.ssh === undefined ? [] : [`ip:${machine.ssh.host}`, `dns:${machine.ssh.host}`];
-  const own = [`dns:${machine.name}`, `ip:${machine.address}`, ...reached];
+  const refused = new Set(machine.refused?.flatMap((name) => [`ip:${name}`, `dns:${name}`]));
+  const own = [`dns:${machine.name}`, `ip:${machine.address}`, ...reached].filter((name) => !refused.has(name));
   const reasons = [
     ...(subject.toSorted().join() === `CN=${username},O=system:nodes` && subject.length === 2 ? [] : [`the subject is not ${username}`]),
     ...(names.length === 0 ? ['it has no name'] : []),
@@ -40,11 +45,24 @@ export function decideServingRequest(
   return reasons.length > 0 ? { action: 'leave', reasons } : { action: 'approve', reasons: [`it names only Machine ${machine.name}`] };
 }
 
-/** Returns the Machines with the addresses that their provider lists, because an SSH host may have got a new address since it joined. */
-export function atCurrentAddresses(
-  machines: readonly ServingMachine[],
+/**
+ * Returns the Machines with the addresses that their provider lists, because an SSH host may have got a new address since it joined. A host
+ * reports that address itself, so it does not count if another Machine has it.
+ */
+export function atCurrentAddresses<Each extends ServingMachine>(
+  machines: readonly Each[],
   listed: readonly { readonly machine: string; readonly address: string }[],
-): readonly ServingMachine[] {
+): readonly Each[] {
   const current = new Map(listed.map(({ machine, address }) => [machine, address]));
-  return machines.map((machine) => ({ ...machine, address: current.get(machine.name) ?? machine.address }));
+  const moved = machines.map((machine) => ({ machine, address: current.get(machine.name) ?? machine.address }));
+  const holders = Map.groupBy(moved, ({ address }) => address);
+  return moved.map(({ machine, address }) => (holders.get(address)?.length === 1 ? { ...machine, address } : machine));
+}
+
+/** Refuses a worker the names of the cluster's endpoints, with which it could pose as the API server. */
+export function withoutEndpoint(machine: ServingMachine & Pick<Machine, 'role'>, allocation: ClusterAllocation): ServingMachine {
+  if (machine.role !== 'worker') return machine;
+  const { loadBalancerAddress, apiServerHost, loadBalancer, move } = allocation;
+  const names = [loadBalancerAddress, apiServerHost, loadBalancer?.virtualAddress, ...(move?.others ?? []).map(({ host }) => host)];
+  return { ...machine, refused: names.filter((name) => name !== undefined) };
 }

@@ -1,6 +1,7 @@
 import type { ClusterIdentity } from '../state/identity.ts';
 import { scrub } from '../secrets/scrub.ts';
 import type { Notice } from '../state/notice.ts';
+import { printableLine } from '../printable.ts';
 
 const mostReasons = 20;
 const longestReason = 500;
@@ -43,7 +44,7 @@ export function webhookBody(facts: {
     schemaVersion: 1,
     text: [
       `Slipway, cluster ${name}: ${headline(notice)}`,
-      ...reasons.slice(0, reasonsInText),
+      ...reasons.slice(0, reasonsInText).map(forChat),
       ...next.map((command) => `Next: ${command}`),
     ].join('\n'),
     kind: notice.kind,
@@ -57,6 +58,11 @@ export function webhookBody(facts: {
         : `${webUi}/namespaces/${encodeURIComponent(namespace)}/workflows/${encodeURIComponent(`cluster/${name}`)}`,
     next,
   };
+}
+
+/** Puts a reason on one line. A word joiner, which is invisible, breaks the mentions and named links of Slack and Mattermost. */
+function forChat(reason: string): string {
+  return printableLine(reason, Infinity).replaceAll(/<(?=[!@#]|\w+:)|(?<!\w)@(?=\w)|\](?=[([])/g, '$&\u2060');
 }
 
 /** Describes the notice in one line. */

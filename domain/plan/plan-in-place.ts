@@ -1,4 +1,4 @@
-import { noDetector, noEgress, publishedBefore, wantedPublished, isLoginOutdated, loginHash } from '../rollout/published.ts';
+import { noDetector, noEgress, publishedBefore, wantedPublished, isLoginOutdated, loginHash, noFirewall } from '../rollout/published.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Operation } from '../state/operation.ts';
 import { type LanePlan, runningSteps, type WantedStep, controlPlaneWait } from '../state/plan-parts.ts';
@@ -9,18 +9,25 @@ import { controlPlanesOf, isStaying } from '../state/machine.ts';
 import { mustLookFirst } from './plan-facts.ts';
 
 /**
- * Plans changes that need no new Machines: labels and taints of Nodes, node-problem-detector, and the ClusterEgress.
+ * Plans changes that need no new Machines: labels and taints of Nodes, node-problem-detector, the ClusterEgress and the firewall.
  * @param operation operation that the steps would belong to
  */
 export function planInPlace(state: ClusterState, operation: Operation | undefined): LanePlan {
   if (state.published === undefined) return { start: [], waiting: [] };
-  const { nodes, detector = noDetector, egress = noEgress, secretsKey = '0' } = wantedPublished(state.desired, state.desired.controlPlane);
+  const {
+    nodes,
+    detector = noDetector,
+    egress = noEgress,
+    firewall = noFirewall,
+    secretsKey = '0',
+  } = wantedPublished(state.desired, state.desired.controlPlane);
   const before = publishedBefore(state);
   const steps = (
     [
       ['UpdateNodes', before.nodes, nodes, 'labels and taints need no new Machine'],
       ['ConfigureDetector', before.detector ?? noDetector, detector, 'a change of node-problem-detector needs no new Machine'],
       ['ConfigureEgress', before.egress ?? noEgress, egress, 'a proxy and registries need no new Machine'],
+      ['ConfigureFirewall', before.firewall ?? noFirewall, firewall, 'the firewall needs no new Machine'],
       ['RotateSecretsKey', before.secretsKey ?? '0', secretsKey, 'a new encryption key needs no new Machine'],
     ] as const
   ).flatMap(([kind, has, brings, reason]): WantedStep[] =>

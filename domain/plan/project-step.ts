@@ -19,6 +19,7 @@ export function projectStep(state: ClusterState, planned: PlannedStep): Omit<Pro
     ...defined({ release: planned.release }),
     reasons: [...planned.reasons, ...whyNotInPlace(state, planned, machine)],
     ...(machine === undefined ? {} : { machine: machine.name, owner: machine.owner, role: machine.role, ...templates(planned, machine) }),
+    ...(planned.kind === 'ProvisionMachine' && machine?.infrastructure.ssh && defined({ failureDomain: machine.failureDomain })),
     ...(change === 0 ? {} : { quorum: { before: healthy(voters), after: healthy(voters + change) } }),
   };
 }
@@ -66,6 +67,9 @@ export type ProjectedStep = {
   /** Name of the KubeadmControlPlane or MachineDeployment; `role` tells which. */
   readonly owner?: string;
   readonly role?: MachineRole;
+  /** Host of the inventory on which the step creates its Machine, if that is known, and the failure domain that it must be in. */
+  readonly host?: string;
+  readonly failureDomain?: string;
   /**
    * Version and template hash of the Machine that is removed (`from`) or added (`to`), for example
    * "v1.33.13/4f0c9a1b22". An upgrade in place has both.

@@ -11,7 +11,7 @@ import { endRemediation } from '../state/record-remediation.ts';
 import { remediationOf } from '../state/remediation.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type Machine, controlPlanesOf } from '../state/machine.ts';
-import { wantedPublished, noDetector, noEgress, publishedBefore } from '../rollout/published.ts';
+import { wantedPublished, noDetector, noEgress, publishedBefore, noFirewall } from '../rollout/published.ts';
 import { withoutReturn } from '../steps/take-back.ts';
 import { type RecoveryLayout, isNewNode } from './decide-recovery.ts';
 import { type Restorable, restoredSpecification } from './restorable.ts';
@@ -43,14 +43,14 @@ export function acceptRecovery(
   // The specification goes back to the backup, and so does the record of who has set its fields.
   const { overrides: _overrides, ...kept } = rest;
   // These settings are on the Machines and not in etcd, so a restore does not take them back.
-  const { egress = desired.egress && noEgress, detector = noDetector } = publishedBefore(state);
+  const { egress = desired.egress && noEgress, firewall = desired.firewall && noFirewall, detector = noDetector } = publishedBefore(state);
   const recovering: ClusterState = {
     ...kept,
     ...defined({ overrides: restorable.overrides }),
     desired,
     revision: state.revision + 1,
     infrastructureReady: state.infrastructureReady && layout.isEndpointDown !== true,
-    published: { ...wantedPublished(desired, { version: kubernetesVersion }), ...defined({ egress, detector }) },
+    published: { ...wantedPublished(desired, { version: kubernetesVersion }), ...defined({ egress, firewall, detector }) },
     // The backup's etcd snapshot already contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,
     machines: rememberParts(state.machines, state.desired, desired).map((machine) => changed.get(machine.name) ?? machine),

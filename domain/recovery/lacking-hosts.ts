@@ -5,7 +5,7 @@ import type { Machine } from '../state/machine.ts';
 
 /** Returns messages about the hosts that the inventory lacks for a new cluster's Machines and load balancer; empty if it lacks none. */
 export function findLackingHosts(request: {
-  readonly machines: readonly Pick<Machine, 'name' | 'infrastructure' | 'failureDomain'>[];
+  readonly machines: readonly Pick<Machine, 'name' | 'role' | 'infrastructure' | 'failureDomain'>[];
   readonly loadBalancerHosts: readonly string[];
   /** Names of the pools whose provisioners make hosts on demand. */
   readonly pools: readonly string[];
@@ -17,8 +17,8 @@ export function findLackingHosts(request: {
     const why = entry === undefined ? 'not in the inventory' : whyUnavailable(entry);
     return why === undefined ? [] : [`host ${name} of the load balancer is ${why}`];
   });
-  const requests = machines.flatMap(({ name, failureDomain, infrastructure: { ssh } }) =>
-    ssh === undefined || pools.includes(ssh.pool ?? '') ? [] : [{ machine: name, requirements: ssh, ...defined({ failureDomain }) }],
+  const requests = machines.flatMap(({ name, role, failureDomain, infrastructure: { ssh } }) =>
+    ssh === undefined || pools.includes(ssh.pool ?? '') ? [] : [{ machine: name, role, requirements: ssh, ...defined({ failureDomain }) }],
   );
   const others = entries.filter(({ host }) => !loadBalancerHosts.includes(host.name));
   const { without } = chooseHosts(requests, others);

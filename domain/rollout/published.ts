@@ -18,7 +18,7 @@ export function wantedPublished(
 }
 
 const publishedOf = remember(
-  ({ controlPlane, machineDeployments, remediation, egress, oidc }: DesiredCluster, version: string): Published => {
+  ({ controlPlane, machineDeployments, remediation, egress, firewall, oidc }: DesiredCluster, version: string): Published => {
     const { clusterConfiguration, safeguards, secretsKey } = controlPlane;
     const { dns, imageRepository } = clusterConfiguration;
     const owners = [controlPlane, ...machineDeployments].map(({ name, machineMetadata, taints = [] }) => ({
@@ -32,6 +32,7 @@ const publishedOf = remember(
       nodes: canonicalHash(owners.toSorted((a, b) => (a.name < b.name ? -1 : 1))),
       detector: remediation?.problemDetector === undefined ? noDetector : canonicalHash(remediation.problemDetector),
       ...(egress === undefined ? {} : { egress: canonicalHash(egress) }),
+      ...(firewall === undefined ? {} : { firewall: canonicalHash(firewall) }),
       ...(oidc === undefined ? {} : { login: loginHash(oidc) }),
       ...(secretsKey === undefined ? {} : { secretsKey: String(secretsKey) }),
     };
@@ -48,6 +49,9 @@ export const noDetector = 'none';
 
 /** Value of `Published.egress` after the ClusterEgress has left the manifest. */
 export const noEgress = 'none';
+
+/** Value of `Published.firewall` after the firewall was switched off. */
+export const noFirewall = 'none';
 
 /** Returns the value of `Published.login` for a manifest's ClusterLogin. */
 export function loginHash(oidc: DesiredCluster['oidc']): string {
@@ -81,6 +85,11 @@ export function recordChanging(state: ClusterState): ClusterState {
     ...state,
     published: { ...published, ...(isLoginOutdated(state) && { login: 'changing' }), ...(isOtherEgress && { egress: 'changing' }) },
   };
+}
+
+/** Does for the firewall what `recordChanging` does. */
+export function recordChangingFirewall(state: ClusterState): ClusterState {
+  return recordPublished('firewall')(state, { brings: 'changing' });
 }
 
 /**

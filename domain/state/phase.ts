@@ -109,6 +109,7 @@ type OfCluster =
   | 'node-problem-detector'
   | 'proxy'
   | 'proxy and registries'
+  | 'firewall'
   | 'let API servers decrypt with the new key'
   | 'let API servers encrypt with the new key'
   | 'Secrets rewritten'

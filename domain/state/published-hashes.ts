@@ -9,6 +9,8 @@ export type Published = {
   readonly detector?: string;
   /** Hash of the ClusterEgress. Undefined: the cluster never had one. */
   readonly egress?: string;
+  /** Hash of the firewall's settings. Undefined: the cluster never had one. */
+  readonly firewall?: string;
   /** Hash of what API servers use of the ClusterLogin. Undefined: the cluster never had one. */
   readonly login?: string;
   /** Number of the encryption key that all Secrets were last written with. Undefined: they were never encrypted. */

@@ -29,6 +29,7 @@ export type StepKind =
   | 'UpdateNodes'
   | 'ConfigureDetector'
   | 'ConfigureEgress'
+  | 'ConfigureFirewall'
   | 'ConfigureLogin'
   | 'RotateSecretsKey'
   | 'RemoveMachine'

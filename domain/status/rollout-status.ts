@@ -6,7 +6,7 @@ import type { Observed, ObservedNode } from '../state/observation.ts';
 import { isOpen } from '../state/operation.ts';
 import { kindOf, machinesOf, type OwnerKind, type Owner } from '../state/owner.ts';
 import { concerns } from '../state/wait.ts';
-import { isLoginOutdated, noDetector, publishedBefore, wantedPublished, noEgress } from '../rollout/published.ts';
+import { isLoginOutdated, noDetector, publishedBefore, wantedPublished, noEgress, noFirewall } from '../rollout/published.ts';
 import { isAvailable } from '../scale/view-worker.ts';
 import { addonsFirst, behindTemplate, isBeforeTurn, turnWait } from '../rollout/rollout-turn.ts';
 import { describePause } from '../state/pause-cluster.ts';
@@ -115,13 +115,14 @@ function stopped(state: ClusterState): readonly string[] {
 function unpublished(state: ClusterState): readonly string[] {
   if (state.published === undefined) return [];
   const wanted = wantedPublished(state.desired, state.desired.controlPlane);
-  const { config, addons, nodes, detector = noDetector, egress = noEgress } = publishedBefore(state);
+  const { config, addons, nodes, detector = noDetector, egress = noEgress, firewall = noFirewall } = publishedBefore(state);
   return [
     ...(config === wanted.config ? [] : ["kubeadm's configuration in the cluster is not updated yet"]),
     ...(addons === wanted.addons ? [] : ['CoreDNS and kube-proxy are not upgraded yet']),
     ...(nodes === wanted.nodes ? [] : ['labels and taints of Nodes are not updated yet']),
     ...(detector === wanted.detector ? [] : ['node-problem-detector is not updated yet']),
     ...(egress === (wanted.egress ?? noEgress) ? [] : ['the proxy and the registries are not updated yet']),
+    ...(firewall === (wanted.firewall ?? noFirewall) ? [] : ['the firewall is not updated yet']),
     ...(isLoginOutdated(state) ? ['the login by OIDC is not updated yet'] : []),
   ];
 }

@@ -1,4 +1,4 @@
-import { recordChanging, recordPublished } from '../rollout/published.ts';
+import { recordChanging, recordPublished, recordChangingFirewall } from '../rollout/published.ts';
 import { defineStep, noInput } from './define-step.ts';
 
 /** Steps that bring settings of the manifest into a running cluster. */
@@ -74,6 +74,22 @@ export const configureEgressStep = defineStep({
   sees: 'all Machines',
   input: noInput,
   record: { started: recordChanging, done: recordPublished('egress') },
+  isObsolete: () => false,
+});
+
+export const configureFirewallStep = defineStep({
+  id: 'firewall',
+  workflow: 'configureFirewall',
+  shown: { mark: '~', plan: "set or remove the firewall on the cluster's hosts", progress: 'firewall', history: 'configure' },
+  onMachine: 'nothing',
+  disturbs: 'nothing',
+  destroys: 'nothing',
+  skippable: [],
+  inPlan: 'listed',
+  takes: { minutes: 1 },
+  sees: 'all Machines',
+  input: noInput,
+  record: { started: recordChangingFirewall, done: recordPublished('firewall') },
   isObsolete: () => false,
 });
 

@@ -29,6 +29,7 @@ import {
   rotateSecretsKeyStep,
   updateNodesStep,
   uploadConfigStep,
+  configureFirewallStep,
 } from './settings-steps.ts';
 import { putWebhooksBackStep } from './webhook-steps.ts';
 import { closeEndpointsStep, moveClientsStep, openEndpointStep } from './endpoint-steps.ts';
@@ -54,6 +55,7 @@ const definitions = {
   UpdateNodes: updateNodesStep,
   ConfigureDetector: configureDetectorStep,
   ConfigureEgress: configureEgressStep,
+  ConfigureFirewall: configureFirewallStep,
   ConfigureLogin: configureLoginStep,
   RotateSecretsKey: rotateSecretsKeyStep,
   InstallAddons: installAddonsStep,

@@ -6,6 +6,7 @@ import { saveEvidence } from './harness/evidence.ts';
 import { createInstallation, type Installation } from './harness/installation.ts';
 import { note } from './harness/note.ts';
 import { unpackReleasedHome } from './harness/released-home.ts';
+import { hasServer } from '../../cli/local/temporal-programs.ts';
 
 const shared = ['blocked', 'halfway', 'held', 'rested'];
 /**
@@ -48,6 +49,7 @@ describe.each(opened)(
       await unpackReleasedHome(release, installation.home.root);
       await installation.up();
       told = installation.transcript.at(-1)?.stderr ?? '';
+      if (hasServer()) await succeed('up', '--close');
     }, 300_000);
 
     afterAll(async () => {
@@ -61,6 +63,7 @@ describe.each(opened)(
         .join(', ');
       expect(told).toContain(`taken over from an older version: ${names}`);
       expect(told).not.toContain('was not taken over');
+      expect(told).toMatch(/this installation is open: .*slipway up --close/);
     });
 
     test('after an upgrade of Slipway, the old manifest still conflicts with the replicas that `scale` has set', async () => {

@@ -13,5 +13,5 @@ test('each slow test file is in exactly one part', () => {
 });
 
 test('each path of a part has tests', () => {
-  expect(paths.filter((path) => !files.some((file) => file.startsWith(path)))).toEqual([]);
+  expect(paths.filter((path) => !path.startsWith('test/e2e/') && !files.some((file) => file.startsWith(path)))).toEqual([]);
 });

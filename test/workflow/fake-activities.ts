@@ -187,6 +187,7 @@ function hostActivities(act: Act): FakedHostActivities {
     rewriteSecrets: async () => undefined,
     configureDetector: async () => ({ left: [] }),
     configureEgress: async () => undefined,
+    setFirewall: async () => undefined,
     configureLogin: async () => ({ left: [] }),
     restoreKubeconfigs: async () => undefined,
     decideAutoscaling: async () => ({ changes: [] }),
@@ -356,6 +357,7 @@ function inventoryActivities(act: Act): ReturnType<typeof createInventoryActivit
     };
   return {
     listHosts: listing('listHosts'),
+    previewHosts: async () => ({ hosts: {}, warnings: [] }),
     addHost: async ({ address }) => {
       await act('addHost');
       return { host: host(address), updated: false };

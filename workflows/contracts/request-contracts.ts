@@ -6,6 +6,7 @@ import type { SshReach } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import type { KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.ts';
+import type { ComingHost } from '../../domain/hosts/project-hosts.ts';
 
 /** Inputs and results of the short workflows that the CLI starts, for example to preview a change or to get credentials. */
 
@@ -19,6 +20,7 @@ export type PlanInput = {
   readonly cluster: string;
   /** Plans with the same ID download each chart and index only once. */
   readonly fetchId?: string;
+  readonly comingHosts?: readonly ComingHost[];
 } & (
   | { readonly command: 'apply'; readonly request: Pick<Requests['apply'], 'desired' | 'force'> }
   | { readonly command: Exclude<CommandName, 'apply'>; readonly request: Requests[Exclude<CommandName, 'apply'>] }

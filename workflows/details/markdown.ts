@@ -1,3 +1,5 @@
+import { printable, printableLine } from '../../domain/printable.ts';
+
 /**
  * Functions for Markdown in Temporal's Web UI. Texts have to be short, because the Web UI puts them into a URL. All text that does not come
  * from this code is escaped.
@@ -5,14 +7,16 @@
 
 /** Escapes a text for Markdown and puts it on one line. */
 export function plain(text: string): string {
-  return text.replaceAll(/\s+/g, ' ').replaceAll(/[\\`*_{}[\]<>()#+!|~&]/g, (character) => `\\${character}`);
+  return printable(text)
+    .replaceAll(/\s+/g, ' ')
+    .replaceAll(/[\\`*_{}[\]<>()#+!|~&]/g, (character) => `\\${character}`);
 }
 
 /** Returns the text as a Markdown code block. The fence is longer than any sequence of backticks in the text. */
 export function verbatim(text: string): string {
   const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([run]) => run.length));
   const fence = '`'.repeat(longest + 1);
-  return `${fence}\n${text.trimEnd()}\n${fence}`;
+  return `${fence}\n${printable(text).trimEnd()}\n${fence}`;
 }
 
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
@@ -50,6 +54,6 @@ export function paragraphs(...parts: readonly (string | undefined)[]): string {
 
 /** Shortens a text to the summary that Temporal accepts: one line of at most 200 characters. */
 export function summaryLine(text: string): string {
-  const line = text.replaceAll(/\s+/g, ' ').trim();
-  return line.length <= 200 ? line : `${line.slice(0, 199)}…`;
+  // Escapes only what begins a link, an image, a tag or a style, because the timeline shows a summary without rendering it.
+  return printableLine(printable(text).replaceAll(/[\\`*[<]/g, '\\$&'));
 }

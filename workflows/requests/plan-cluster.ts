@@ -33,10 +33,14 @@ import type { createRiskActivities } from '../../activities/watch/risk-activitie
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { versionToRehearse } from '../../domain/rollout/rehearsal.ts';
 import { warnOfMirror } from '../../domain/mirror/mirror-object.ts';
+import type { createInventoryActivities } from '../../activities/hosts/inventory-activities.ts';
+import { listHostTurns } from '../../domain/hosts/project-hosts.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
 const { findRisks } = proxyActivities<ReturnType<typeof createRiskActivities>>(interactive);
+const { previewHosts } = proxyActivities<ReturnType<typeof createInventoryActivities>>(interactive);
 const { previewManifest } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...interactive, startToCloseTimeout: '5 minutes' });
 const { checkEncryptionChange } = proxyActivities<ReturnType<typeof createPlanActivities>>(once);
 
@@ -51,7 +55,7 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
   const asked = await decideAsAsked(input, state);
   const rules = await checkClassRules(input, state, asked);
   const decision = rules.reasons.length > 0 ? refuse('ChangeNotSupported', ...rules.reasons) : await refuseUnreadable(input, state, asked);
-  const plan = await withReleases(input, decision, await planDecision(input, state, decision));
+  const plan = await withHosts(input, decision, await withReleases(input, decision, await planDecision(input, state, decision)));
   const { desired } = decision.action === 'accept' ? decision.state : { desired: state?.desired };
   const isNew = state === undefined && input.command === 'apply';
   const unsupported = isNew ? supportWarning(input.request.desired.controlPlane.version, { now: Date.now() }) : undefined;
@@ -69,6 +73,18 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
       : []),
   ];
   return warnings.length === 0 ? plan : { ...plan, warnings };
+}
+
+/** Adds the hosts that the plan's new Machines get. */
+async function withHosts({ comingHosts = [] }: PlanInput, decision: Decision, plan: ClusterPlan): Promise<ClusterPlan> {
+  const turns = decision.action === 'accept' ? listHostTurns(decision.state.desired, plan.steps) : [];
+  if (decision.action !== 'accept' || turns.length === 0) return plan;
+  const { identity: cluster, desired } = decision.state;
+  const { hosts, warnings } = await previewHosts({ cluster, turns, comingHosts, reserved: desired.endpoint?.loadBalancer?.hosts ?? [] });
+  const steps = plan.steps.map((step) =>
+    step.kind === 'ProvisionMachine' ? { ...step, ...defined({ host: hosts[step.machine ?? ''] }) } : step,
+  );
+  return { ...plan, steps, ...withoutEmpty({ warnings: [...(plan.warnings ?? []), ...warnings] }) };
 }
 
 function warnOfChange(before: ClusterState, after: ClusterState): readonly string[] {

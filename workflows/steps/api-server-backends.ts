@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import { hasJoined, type Machine } from '../../domain/state/machine.ts';
 import type { StepContext } from '../../domain/steps/step-input.ts';
 import { clusterScope } from './step-context.ts';
+import { firewallOf } from '../../domain/hosts/firewall.ts';
 
 /**
  * Returns the API servers for HAProxy while a Machine joins: those of all joined Machines and of the joining one. Control planes join one
@@ -22,7 +23,11 @@ export function remainingBackends(input: StepContext, leaving: Machine) {
 /** Returns the input of the activity that creates a cluster's network, load balancer and keys. Joined control planes are the backends. */
 export function infrastructureOf(input: StepContext) {
   const { network, pki, egress } = input.desired;
-  return { ...backends(input, hasJoined), apiServerPort: network.apiServerPort, ...defined({ pki, egress }) };
+  return {
+    ...backends(input, hasJoined),
+    apiServerPort: network.apiServerPort,
+    ...defined({ pki, egress, firewall: firewallOf(input.desired) }),
+  };
 }
 
 function backends(input: StepContext, serves: (machine: Machine) => boolean) {

@@ -6,6 +6,7 @@ import { configureOwnEgress } from './configure-egress.ts';
 import type { StepRun } from './perform-step.ts';
 import { runStep } from './step-run.ts';
 import { clusterScope, machineTask, type OnMachine, type OnNewMachine } from './step-context.ts';
+import { configureOwnFirewall } from './configure-firewall.ts';
 
 /** Creates a Machine and waits until it answers over SSH with its pinned host key. */
 export async function provisionMachine(input: StepInput<'ProvisionMachine'>): Promise<StepReport> {
@@ -16,12 +17,14 @@ export async function provisionMachine(input: StepInput<'ProvisionMachine'>): Pr
 export async function beginBootstrap(input: OnNewMachine, run: StepRun<'add-on images'>): Promise<void> {
   if (input.again && machineTask(input).machine.phase !== 'Joined') await provisionAgain(input, run);
   await configureOwnEgress(input, run);
+  await configureOwnFirewall(input, run);
 }
 
 /** Recreates a Machine's infrastructure during its join. The cluster workflow does not count this time towards nodeStartupTimeout. */
 export async function provisionAgain(input: OnNewMachine, run: StepRun<'add-on images'>): Promise<void> {
   await run.reached({ kind: 'provisioning' });
   await provision(input, run);
+  await configureOwnFirewall(input, run);
   await run.reached({ kind: 'provisioned' });
 }
 

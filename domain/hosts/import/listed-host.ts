@@ -34,6 +34,7 @@ export type ListedHost = {
   readonly power?: HostPower;
   readonly reinstall?: HostReinstall;
   readonly packageRepository?: PackageRepository;
+  readonly reuseForControlPlane?: false;
   /** Path of the private SSH key file, as the user wrote it in the list of hosts. */
   readonly keyFile?: string;
   /** Fingerprint ("SHA256:…") or public host key ("ssh-ed25519 AAAA…"). */

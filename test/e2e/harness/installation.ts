@@ -13,6 +13,8 @@ import { killRecorded, requireProcess } from './local-processes.ts';
 import { note } from './note.ts';
 import { describeOwner } from './owner.ts';
 import { repeatEarlyQueries } from '../../../workflows/contracts/early-queries.ts';
+import { readOwnerProfile } from '../../../config/temporal-config.mjs';
+import { hasServer } from '../../../cli/local/temporal-programs.ts';
 
 const storeIdentity = z.object({ id: z.uuid() });
 
@@ -80,7 +82,7 @@ export async function createInstallation(name: string): Promise<Installation> {
       await succeedWith({ ...env, ...extra }, ['up', '--port', String(port), '--ui-port', String(uiPort)]);
     },
     async temporal() {
-      connection ??= await Connection.connect({ address: requireProcess(home, 'temporal').address });
+      connection ??= await Connection.connect({ ...readOwnerProfile(env), address: requireProcess(home, 'temporal').address });
       return new Client({ connection, interceptors: { workflow: [repeatEarlyQueries] } });
     },
     storeId: () => readStoreId(root),
@@ -115,5 +117,7 @@ function cleanEnvironment(root: string): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(
     ([key]) => key === 'SLIPWAY_CACHE' || !/^(SLIPWAY|TEMPORAL|NODE|VITEST|FORCE_COLOR|NO_COLOR)/.test(key),
   );
-  return { ...Object.fromEntries(kept), SLIPWAY_HOME: root, TMPDIR: join(root, 'tmp'), NO_COLOR: '1' };
+  // A test never waits for Temporal's server to be compiled.
+  const open = hasServer() ? {} : { SLIPWAY_OPEN: '1' };
+  return { ...Object.fromEntries(kept), ...open, SLIPWAY_HOME: root, TMPDIR: join(root, 'tmp'), NO_COLOR: '1' };
 }

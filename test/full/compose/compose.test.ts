@@ -18,6 +18,8 @@ import { useBrowser } from '../../workflow/browser/use-browser.ts';
 import { webUi } from '../../workflow/browser/web-ui.ts';
 import { cloneInto, imagesOf, makeStandIns, removeStandIns, type Shell } from './compose.ts';
 import { composeFile, installPrometheus } from './programs.ts';
+import { loadClientConnectConfig } from '@temporalio/envconfig';
+import { toolPath } from '../../../config/tool-paths.mjs';
 
 /**
  * Starts the real docker-compose.yml in a fresh clone, following the instructions at the top of that file. The tests build on each other.
@@ -37,8 +39,7 @@ beforeAll(async () => {
   await installPrometheus();
   installation = await createInstallation('compose');
   Object.assign(installation.env, {
-    TEMPORAL_ADDRESS: `127.0.0.1:${temporal}`,
-    TEMPORAL_NAMESPACE: namespace,
+    TEMPORAL_CONFIG_FILE: at('clone/temporal.toml'),
     SLIPWAY_PAYLOAD_KEYS_FILE: at('payload-keys'),
   });
   sh = await cloneInto(at(), {
@@ -50,7 +51,8 @@ beforeAll(async () => {
     SLIPWAY_METRICS_PORT: `${metrics}`,
     SLIPWAY_SECOND_METRICS_PORT: `${secondMetrics}`,
     SLIPWAY_TEMPORAL_METRICS_PORT: `${temporalMetrics}`,
-    TEMPORAL_CODEC_ENDPOINT: `http://127.0.0.1:${codec}`,
+    SLIPWAY_OPEN: '',
+    USER: 'anna',
   });
   return async () => {
     await sh('docker compose down --volumes --rmi local');
@@ -79,7 +81,7 @@ async function expectClusterSound(): Promise<void> {
 }
 
 function connect(): WorkflowClient {
-  const connection = Connection.lazy({ address: `127.0.0.1:${temporal}` });
+  const connection = Connection.lazy(loadClientConnectConfig({ configSource: { path: at('clone/temporal.toml') } }).connectionOptions);
   onTestFinished(() => connection.close());
   return new WorkflowClient({
     connection,
@@ -98,17 +100,27 @@ async function noteMemory(when: string): Promise<void> {
 
 test('the Docker Compose installation starts with two healthy Temporal workers and 512 history shards once its passwords are generated', async () => {
   await expect(sh('docker compose up --detach --wait')).rejects.toThrow(/SLIPWAY_\w+_PASSWORD/);
-  await sh(/^# {3}(\(umask.*)$/m.exec(composeFile)?.[1] ?? 'false');
-  await sh('docker compose up --detach --wait');
+  const [, passwords = 'false', ...rest] = composeFile.match(/(?<=^# {3})[a-z(].*/gm) ?? [];
+  await sh(passwords);
+  await expect(sh('docker compose up --detach --wait')).rejects.toThrow('temporal-upgrade-check');
+  expect(await sh('docker compose logs temporal-upgrade-check')).toContain('deploy/start.sh --close');
+  await sh(rest.slice(0, 2).join('\n'));
   storeId = /worker ready: .*store ([\w-]+)/.exec(await sh('docker compose logs worker'))?.[1];
 
   const healthy = await sh(`docker compose ps --format '{{.Service}} {{.Health}}' | sort`);
   expect(healthy.trim().split('\n')).toEqual(
-    ['postgresql', 'second-worker', 'temporal', 'temporal-ui', 'worker'].map((name) => `${name} healthy`).toSorted(),
+    ['postgresql', 'second-worker', 'temporal', 'temporal-ui', 'web-ui-gate', 'worker'].map((name) => `${name} healthy`).toSorted(),
   );
   const described = await sh(`docker compose run --rm --no-deps -T temporal-namespace 'temporal operator cluster describe -o json'`);
   expect(JSON.parse(described)).toMatchObject({ historyShardCount: 512 });
   await noteMemory('without clusters');
+});
+
+test('a user of the host without a token gets nothing, and a lost line of .env does not open the installation', async () => {
+  const stranger = `"$1" workflow list -n slipway --address 127.0.0.1:${temporal} --disable-config-file --tls --tls-disable-host-verification`;
+  await expect(sh(stranger, toolPath('temporal'))).rejects.toThrow('Request unauthorized');
+  expect((await fetch(`http://127.0.0.1:${ui}/api/v1/namespaces/slipway/workflows`)).status).toBe(403);
+  await expect(sh('SLIPWAY_CLOSED= docker compose run --rm -T credentials')).rejects.toThrow('was closed');
 });
 
 test('a worker of the Docker Compose installation can send ping probes', async () => {
@@ -183,6 +195,13 @@ test('the Web UI shows an encrypted payload through the codec server', async () 
   const server = installation.start(['codec-server', '--port', `${codec}`, '--origin', address]);
   onTestFinished(() => server.kill('SIGTERM'));
   await expect.poll(server.story).toContain('codec server at');
+  await page().goto(/Web UI: +(\S+)/.exec((await installation.run(['status'])).stderr)?.[1] ?? '');
+  await page().waitForURL(/workflows/);
+  const settings = { endpoint: /at (\S+),/.exec(server.story())?.[1], overrideRemoteCodecConfiguration: true };
+  await page().evaluate(
+    (all) => all.forEach(([name, value]) => localStorage.setItem(name, JSON.stringify(value))),
+    Object.entries(settings),
+  );
   await webUi({ page: page(), address, namespace }).open(`cluster/${cluster}`);
   await expect.poll(() => page().locator('body').innerText(), { timeout: 60_000 }).toContain(`"name": "${cluster}"`);
 });

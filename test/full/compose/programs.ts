@@ -34,7 +34,7 @@ export async function buildTemporal(name: Name, tag: string): Promise<string> {
   const { module, programs } = temporalModules[name];
   const version = `v${tag}`;
   const packages = Object.fromEntries(Object.entries(programs).map(([program, path]) => [program, `${module}/${path}`]));
-  const bin = join(partDir({ part: name, version }), 'bin');
+  const bin = join(partDir({ part: `${name}-image`, version }), 'bin');
   if (existsSync(bin)) return bin;
   // Not every module proxy has the version of this library that later patches of 1.31 name. Slipway does not use its feature.
   const pins = tag.startsWith('1.31.') ? { 'go.temporal.io/auto-scaled-workers': 'v0.0.0-20260407181057-edd947d743d2' } : {};

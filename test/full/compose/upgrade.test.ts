@@ -29,7 +29,7 @@ let sh: Shell;
 let storeId: string | undefined;
 const at = (path: string): string => join(installation.home.root, path);
 /** Leaves out the Web UI, which has no data, and would need a build of each version. */
-const withoutUi = (text: string): string => text.replace(/^ {2}temporal-ui:\n( {4}.*\n)+/m, '');
+const withoutUi = (text: string): string => text.replace(/^ {2}(temporal-ui|web-ui-gate):\n( {4}.*\n)+/gm, '');
 const use = (text: string): void => writeFileSync(at('clone/docker-compose.yml'), withoutUi(text));
 
 beforeAll(async () => {
@@ -96,6 +96,16 @@ test("the manual's command upgrades Temporal one minor version at a time, and th
   const watch = setInterval(() => void serverVersion().then((version) => seen.add(version), String), 2_000);
   await sh(command).finally(() => clearInterval(watch));
   expect([...seen.add(await serverVersion())]).toEqual([...between, newestTemporal]);
+  await expectClusterManaged();
+});
+
+test('the installation stays open and says so, until one command closes it with its histories', async () => {
+  expect((await installation.run(['status'])).stderr).toMatch(/is open: .*deploy\/start.sh --close/);
+  await sh('deploy/start.sh --close');
+  expect(await installation.run(['get', 'clusters'])).toMatchObject({ code: 20, stdout: '' });
+  await sh('docker compose exec -T worker node dist/cli/bin.mjs user add anna > ../anna.toml');
+  installation.env['TEMPORAL_CONFIG_FILE'] = at('anna.toml');
+  expect((await installation.run(['status'])).stderr).not.toContain('is open');
   await expectClusterManaged();
 });
 

@@ -55,8 +55,9 @@ const files = () =>
   Promise.all(lab.hosts.map(({ name }) => readInside(name, 'find /etc/kubernetes /var/lib/kubelet/*.* -type f -exec cksum {} + | sort')));
 
 test('a create that a setting has stopped goes on with the corrected one, although its control plane cannot be replaced', async () => {
-  const failed = await installed().run([...(await write(auditing('Loud'))), '--on-failure', 'block']);
-  expect([failed.code, failed.stderr]).toEqual([30, expect.stringContaining('Loud')]);
+  const edits = { ...auditing('None'), [`${kubeadmSpec}.preKubeadmCommands`]: ['echo no such mirror >&2; false'] };
+  const failed = await installed().run([...(await write(edits)), '--on-failure', 'block']);
+  expect([failed.code, failed.stderr]).toEqual([30, expect.stringContaining('no such mirror')]);
   const before = (await getMachines(installed(), cluster)).map(({ name }) => name);
   await installed().succeed(await write({}));
   kubectl = await kubectlFor(installed(), cluster);

@@ -28,9 +28,9 @@ test.each([
   ['does not count as stuck if only the first request fails with the database\'s "interrupted" error', [interrupted, other], false],
   ['does not count as stuck if requests fail with another error', [other], false],
 ])("Temporal's database %s", async (_when, errors, expected) => {
-  expect(await hasStuckDatabase(await serve(errors))).toBe(expected);
+  expect(await hasStuckDatabase({ address: await serve(errors) })).toBe(expected);
 });
 
 test('a Temporal server that cannot be reached is not reported as having a stuck database', async () => {
-  expect(await hasStuckDatabase('127.0.0.1:1')).toBe(false);
+  expect(await hasStuckDatabase({ address: '127.0.0.1:1' })).toBe(false);
 });

@@ -36,6 +36,7 @@ import * as ostree from '../../../domain/hosts/system/ostree.ts';
 import { certifyScript, moveKubeconfigsScript, tryEndpointScript } from '../../../domain/kubeadm/endpoint-scripts.ts';
 import { holdAddressScript, lookForAddressScript } from '../../../domain/hosts/address-scripts.ts';
 import { settingsScript } from '../../../domain/kubeadm/settings-script.ts';
+import { admitHostsScript, setFirewallScript } from '../../../domain/hosts/firewall-scripts.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
@@ -94,6 +95,8 @@ const rendered = {
   renewalScript: renewalScript({ part: 'kubernetes', desired: cluster, machine: controlPlane }),
   reuseScript: reuseScript({ step: 1, version: 'v1.34.4', isNewNode: false }),
   setUpDisksScript: setUpDisksScript({ partitions: [], filesystems: [], mounts: [['LABEL=data', '/data']] }),
+  setFirewallScript: setFirewallScript('table inet slipway', [address]),
+  admitHostsScript: admitHostsScript([address]),
   setUpNtpScript: setUpNtpScript(['time.example']),
   startEgressScript: startEgressScript(id, true),
   tryConfigScript: tryConfigScript(['[table]']),

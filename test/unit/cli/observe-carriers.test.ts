@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
 import { observeCarriers } from '../../../cli/describe/observe-carriers.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
-import { machine } from '../domain/support/clusters.ts';
+import { machine, acceptedCluster } from '../domain/support/clusters.ts';
 import { openInventory } from '../../integration/hosts/support/open-inventory.ts';
 import { inventorySession } from '../../integration/cli/support/inventory-session.ts';
+
+const { desired } = acceptedCluster({ controlPlanes: 1, workers: 0 });
 
 test('a load balancer host that does not answer appears in the conditions of the cluster', async () => {
   const open = await openInventory();
@@ -14,6 +16,7 @@ test('a load balancer host that does not answer appears in the conditions of the
   const observe = (...hosts: readonly string[]) =>
     observeCarriers(inventorySession(open), {
       identity: { installation: 'i', name: 'demo', uid: 'u' },
+      desired,
       machines: [],
       allocation: {
         host: 'local',
@@ -40,7 +43,7 @@ test("a Machine's host that does not answer appears in the conditions, with the 
     await open.inventory.save(name === 'a' ? host : { ...host, outage });
     await open.inventory.claim(name, { cluster: name === 'c' ? { ...cluster, uid: 'other' } : cluster, machine: `demo-${name}` });
   }
-  const observe = (machines: ClusterState['machines']) => observeCarriers(inventorySession(open), { identity: cluster, machines });
+  const observe = (machines: ClusterState['machines']) => observeCarriers(inventorySession(open), { identity: cluster, desired, machines });
   expect(await observe([machine('w-1', 'Running', { ssh: { host: 'a', user: 'ann' } })])).toEqual([
     {
       type: 'HostsAnswer',
@@ -52,4 +55,18 @@ test("a Machine's host that does not answer appears in the conditions, with the 
     },
   ]);
   expect(await observe([machine('w-1')])).toEqual([]);
+});
+
+test.for([
+  ['a public address', '192.0.32.1', {}, ['PortsClosed']],
+  ['a public IPv6 address', '2606:4700::1', {}, ['PortsClosed']],
+  ['a private address', '10.0.0.1', {}, []],
+  ['a public address and the firewall', '192.0.32.1', { firewall: {} }, []],
+] as const)('describe recommends the firewall or not for a host with %s', async ([, address, settings, types]) => {
+  const [open, cluster] = [await openInventory(), { installation: 'i', name: 'demo', uid: 'u' }];
+  await open.inventory.save({ name: 'a', pool: 'default', address, port: 22, user: 'ann', hostKey: '', labels: {} });
+  await open.inventory.claim('a', { cluster, machine: 'w-1' });
+  const machines = [machine('w-1', 'Running', { ssh: { host: address, user: 'ann' } })];
+  const found = await observeCarriers(inventorySession(open), { identity: cluster, desired: { ...desired, ...settings }, machines });
+  expect(found.map(({ type }) => type)).toEqual(types);
 });

@@ -19,7 +19,8 @@ const service = z.strictObject({
   networks: z.array(z.string()).optional(),
   network_mode: z.literal('host').optional(),
   ports: z.array(z.string()).default([]),
-  environment: z.record(z.string(), z.string()),
+  user: z.string().optional(),
+  environment: z.record(z.string(), z.string()).default({}),
   entrypoint: z.array(z.string()).optional(),
   command: z.array(z.string()).optional(),
   depends_on: z
@@ -92,7 +93,7 @@ describe.each(services)('the Docker Compose service $name', (each) => {
 });
 
 describe('the Temporal workers in Docker Compose', () => {
-  const workers = services.filter(({ build }) => build !== undefined);
+  const workers = services.filter(({ network_mode }) => network_mode === 'host');
   const worker = serviceNamed('worker');
   const environments = workers.map(({ environment }) =>
     Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, fillIn(value)])),

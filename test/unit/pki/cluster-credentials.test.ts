@@ -73,15 +73,15 @@ test('a kubeconfig never outlives its certificate authority: the default lifetim
   );
 });
 
-test("a joining Machine gets credentials for kubeadm's bootstrap group that expire after minutes", async () => {
+test('a joining Machine gets credentials of its own Node that expire after minutes', async () => {
   const { credentials } = await openCredentials();
   const server = 'https://172.30.4.2:6443';
-  const bootstrap = read(await credentials.bootstrapKubeconfig('uid-1', { server, ttlMinutes: 15 }));
-  expect(bootstrap).toMatchObject({ context: 'system:bootstrap:slipway@kubernetes', server });
+  const bootstrap = read(await credentials.bootstrapKubeconfig('uid-1', { server, node: 'w-1', ttlMinutes: 15 }));
+  expect(bootstrap).toMatchObject({ context: 'system:node:w-1@kubernetes', server });
   expect(bootstrap.validToDate).toEqual(wholeSecond(NOW + 15 * MINUTE));
   expect(bootstrap.subject).toEqual({
-    CN: 'system:bootstrap:slipway',
-    O: ['system:bootstrappers', 'system:bootstrappers:kubeadm:default-node-token'],
+    CN: 'system:node:w-1',
+    O: 'system:nodes',
   });
 });
 
@@ -91,7 +91,7 @@ test("the cluster's API server accepts the credentials of an administrator and o
   const server = `https://127.0.0.1:${port}`;
   const kubeconfigs = [
     await credentials.adminKubeconfig('uid-1', { server, clusterName: 'demo', ttlHours: 1 }),
-    await credentials.bootstrapKubeconfig('uid-1', { server, ttlMinutes: 1 }),
+    await credentials.bootstrapKubeconfig('uid-1', { server, node: 'w-1', ttlMinutes: 1 }),
   ];
   const answers: unknown[] = [];
   for (const kubeconfig of kubeconfigs) {
@@ -100,13 +100,13 @@ test("the cluster's API server accepts the credentials of an administrator and o
   }
   expect(answers).toMatchObject([
     { refusal: null, subject: { CN: 'kubernetes-admin' } },
-    { refusal: null, subject: { CN: 'system:bootstrap:slipway' } },
+    { refusal: null, subject: { CN: 'system:node:w-1' } },
   ]);
 });
 
 test('each kubeconfig has a key of its own', async () => {
   const { credentials } = await openCredentials();
-  const access = { server: 'https://172.30.4.2:6443', ttlMinutes: 15 };
+  const access = { server: 'https://172.30.4.2:6443', node: 'w-1', ttlMinutes: 15 };
   const one = read(await credentials.bootstrapKubeconfig('uid-1', access));
   const other = read(await credentials.bootstrapKubeconfig('uid-1', access));
   expect(one.client.key).not.toBe(other.client.key);
@@ -115,7 +115,9 @@ test('each kubeconfig has a key of its own', async () => {
 test.each([0, -1, Number.NaN])("refuses a lifetime of %d for a cluster's credentials", async (ttl) => {
   const { credentials } = await openCredentials();
   const server = 'https://172.30.4.2:6443';
-  await expect(credentials.bootstrapKubeconfig('uid-1', { server, ttlMinutes: ttl })).rejects.toThrow(CertificateLifetimeError);
+  await expect(credentials.bootstrapKubeconfig('uid-1', { server, node: 'w-1', ttlMinutes: ttl })).rejects.toThrow(
+    CertificateLifetimeError,
+  );
   await expect(credentials.adminKubeconfig('uid-1', { server, clusterName: 'demo', ttlHours: ttl })).rejects.toThrow(
     CertificateLifetimeError,
   );

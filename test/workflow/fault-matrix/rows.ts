@@ -176,6 +176,8 @@ export const rows: Readonly<Record<Subject, Row>> = {
   readAutoscalerLedger: asked,
   sendNotice: { beside: 'a workflow of its own, which no cluster waits for: notices.test.ts' },
   installSoftware: { not: 'machines that are made come with it' },
+  setFirewall: { not: 'only for servers: test/full/hosts/confined.test.ts' },
+  previewHosts: asked,
   setUpNtp: { not: 'only for servers: test/full/hosts/disks.test.ts runs its script twice' },
   changeImage: { not: 'only for servers: test/full/hosts/immutable.test.ts kills the worker during it' },
   runReinstall: ofReinstall,

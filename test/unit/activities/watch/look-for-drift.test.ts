@@ -6,8 +6,9 @@ import { acceptedCluster } from '../../domain/support/clusters.ts';
 const nothing = async () => [];
 const done = async () => undefined;
 
-test('the load balancer is read in two successive checks before it is left alone, so that a finding can end', async () => {
+test('the load balancer is read in two successive checks before it is left alone, and flannel is confined once', async () => {
   let now = 0;
+  const applied: string[] = [];
   const { identity: cluster, desired } = acceptedCluster({ controlPlanes: 1, workers: 0 });
   const allocation = {
     host: 'local',
@@ -29,6 +30,7 @@ test('the load balancer is read in two successive checks before it is left alone
       readObjects: done,
       deliver: nothing,
       deleteObject: done,
+      apply: async (_access, objects) => void applied.push(...objects.map(({ kind }) => kind)),
     },
   });
   const observe = createObserver({ now: () => now, patienceMs: 60_000, cancelled: () => new AbortController().signal });
@@ -38,4 +40,5 @@ test('the load balancer is read in two successive checks before it is left alone
     read.push(backends !== undefined);
   }
   expect(read).toEqual([true, true, false, true, false]);
+  expect(applied).toEqual(['ValidatingAdmissionPolicy', 'ValidatingAdmissionPolicyBinding']);
 });

@@ -99,7 +99,11 @@ test("kube-vip's address is unknown if no file or command has it", () => {
 });
 
 test('a new cluster needs hosts for its load balancer, and for the Machines that no provisioner makes', () => {
-  const machines = ['cloud', 'rack'].map((pool) => ({ name: pool, infrastructure: { extraMounts: [], ssh: { pool } } }));
+  const machines = ['cloud', 'rack'].map((pool) => ({
+    name: pool,
+    role: 'worker' as const,
+    infrastructure: { extraMounts: [], ssh: { pool } },
+  }));
   expect(findLackingHosts({ machines, loadBalancerHosts: ['b'], pools: ['cloud'], entries: [] })).toEqual([
     'host b of the load balancer is not in the inventory',
     '1 Machine has no host: the inventory has no host',

@@ -17,3 +17,13 @@ export function printableLine(text: string, width = 200): string {
   const line = printable(text).replaceAll(/\s+/g, ' ').trim();
   return line.length > width ? `${line.slice(0, width - 1)}…` : line;
 }
+
+/** Like `printable`, for a cell or another part of a line. Keeps spaces, which may align it. */
+export function printablePart(text: string): string {
+  return printable(text).replaceAll(/[\t\n]+/g, ' ');
+}
+
+/** Escapes what `JSON.stringify` leaves of the characters that a terminal interprets. The value stays the same. */
+export function printableJson(json: string): string {
+  return json.replaceAll(unprintable, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}

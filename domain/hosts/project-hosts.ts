@@ -1,0 +1,88 @@
+import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { ProjectedStep } from '../plan/project-step.ts';
+import type { ClusterIdentity } from '../state/identity.ts';
+import { chooseHosts, type HostRequest } from './choose-hosts.ts';
+import { afterUse, describeOtherUse, type Host, type HostEntry } from './host.ts';
+import { findOwner } from '../state/owner.ts';
+
+/** A plan's new Machines that get their hosts together, and the Machines that leave theirs afterwards. */
+export type HostTurn = { readonly taking: readonly HostRequest[]; readonly leaving: readonly string[] };
+
+/** A host that a manifest lists. An apply adds it to the inventory before it changes the cluster. */
+export type ComingHost = Pick<Host, 'name' | 'pool' | 'labels' | 'failureDomain' | 'reuseForControlPlane'>;
+
+export type ProjectedHosts = {
+  /** Names of hosts by the names of Machines. A Machine is missing if its host must be ordered, or if none is free. */
+  readonly hosts: Readonly<Record<string, string>>;
+  readonly warnings: readonly string[];
+};
+
+/** Returns in which turns a plan's steps take and free hosts. Empty if no step needs a host. */
+export function listHostTurns(desired: DesiredCluster, steps: readonly ProjectedStep[]): readonly HostTurn[] {
+  const turns: { taking: HostRequest[]; leaving: string[] }[] = [{ taking: [], leaving: [] }];
+  for (const { kind, machine, owner, role, failureDomain } of steps) {
+    if (machine === undefined || owner === undefined || role === undefined) continue;
+    if (kind === 'RemoveMachine') turns.at(-1)?.leaving.push(machine);
+    const requirements = findOwner(desired, { owner, role })?.infrastructure.ssh;
+    if (kind !== 'ProvisionMachine' || requirements === undefined) continue;
+    if (turns.at(-1)?.leaving.length !== 0) turns.push({ taking: [], leaving: [] });
+    turns.at(-1)?.taking.push({ machine, role, requirements, ...defined({ failureDomain }) });
+  }
+  return turns.some(({ taking }) => taking.length > 0) ? turns : [];
+}
+
+/** Predicts which hosts the new Machines get, by the rules that choose them later. */
+export function projectHosts(cluster: ClusterIdentity, turns: readonly HostTurn[], inventory: readonly HostEntry[]): ProjectedHosts {
+  const entries = new Map(inventory.map((entry) => [entry.host.name, entry]));
+  const held = new Map(inventory.flatMap(({ host, claim }) => (claim?.cluster.uid === cluster.uid ? [[claim.machine, host.name]] : [])));
+  const [hosts, warnings]: [Record<string, string>, string[]] = [{}, []];
+  for (const { taking, leaving } of turns) {
+    const requests = taking.map((request) => ({ ...request, clusterUid: cluster.uid }));
+    const { chosen } = chooseHosts(
+      requests.filter(({ machine }) => !held.has(machine)),
+      [...entries.values()],
+    );
+    for (const { machine, role } of requests) {
+      const host = entries.get(held.get(machine) ?? chosen.get(machine) ?? '')?.host;
+      if (host === undefined) continue;
+      const made = { uid: '', owner: '', version: '', role: role === 'control-plane' ? role : 'worker' } as const;
+      entries.set(host.name, { host, claim: { cluster, machine, made, at: 0 } });
+      held.set(machine, host.name);
+      hosts[machine] = host.name;
+      const use = role === 'control-plane' ? describeOtherUse(host, cluster.uid) : undefined;
+      if (use !== undefined) warnings.push(warnOfReuse(host.name, use));
+    }
+    for (const machine of leaving) {
+      const { host, claim } = entries.get(held.get(machine) ?? '') ?? {};
+      if (host !== undefined && claim !== undefined) entries.set(host.name, { host: afterUse(host, claim) });
+    }
+  }
+  return { hosts, warnings: [...new Set(warnings)] };
+}
+
+const warnOfReuse = (host: string, use: string): string =>
+  `host ${host} becomes a control plane and gets the cluster's keys, although it ${use}: no other host suits. Whoever had root there may still have it. To forbid this, set reuseForControlPlane: false in its SSHHostPool`;
+
+/** Returns the inventory as an apply leaves it before it chooses hosts. Assumes that new hosts pass their check. */
+export function withComingHosts(inventory: readonly HostEntry[], coming: readonly ComingHost[]): readonly HostEntry[] {
+  const entries = new Map(inventory.map((entry) => [entry.host.name, entry]));
+  for (const listed of coming) {
+    const known = entries.get(listed.name);
+    const { failureDomain: _domain, reuseForControlPlane: _reuse, ...host } = known?.host ?? unchecked;
+    entries.set(listed.name, { ...known, host: { ...host, ...listed } });
+  }
+  return [...entries.values()];
+}
+
+const facts = {
+  at: 0,
+  nodeAddress: '',
+  system: '',
+  architecture: '',
+  cpus: Infinity,
+  memoryMiB: Infinity,
+  diskMiB: Infinity,
+  machineId: '',
+};
+const unchecked: Host = { name: '', pool: '', address: '', port: 0, user: '', hostKey: '', labels: {}, facts };
