@@ -18,7 +18,7 @@ import { HostInUseError } from './errors.ts';
 import { PoolInUseError } from '../provisioner/errors.ts';
 import { discardHost, removeUnknown } from '../provisioner/order-hosts.ts';
 import { admitReinstalled, giveUpReinstall, runReinstall } from './reinstall-host.ts';
-import { projectHosts, withComingHosts, type ComingHost, type HostTurn, type ProjectedHosts } from '../../domain/hosts/project-hosts.ts';
+import { projectHosts, withComingHosts, type ComingHost, type HostTurn, type ProjectedHosts } from '../../domain/plan/project-hosts.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */

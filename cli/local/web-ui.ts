@@ -91,18 +91,19 @@ export function webUiLink(home: LocalHome, page = ''): string | undefined {
   return isClosed === true ? loginLink(webUi, lastLogLines(credentialFiles(home).webUiToken), page) : `${webUi}${page}`;
 }
 
+const renderEntrances = (link: string | undefined, ...flags: readonly string[]): string =>
+  `Web UI:   ${link}\nTemporal: ${[toolPath('temporal'), ...flags].map(shellWord).join(' ')} workflow list`;
+
 /**
  * Returns the lines that tell how to open the Web UI and to use Temporal's CLI; undefined if Slipway knows of no Web UI.
  * @param workersWebUi the worker's SLIPWAY_WEB_UI, which counts for a server that `slipway up` did not start
  */
 export function describeEntrances(home: LocalHome, hasOwnServer: boolean, workersWebUi?: string): string | undefined {
-  const lines = (link: string | undefined, ...flags: readonly string[]): string =>
-    `Web UI:   ${link}\nTemporal: ${[toolPath('temporal'), ...flags].map(shellWord).join(' ')} workflow list`;
   if (hasOwnServer) {
     const { address = '', isClosed } = readRecord(home, 'temporal') ?? {};
-    return lines(webUiLink(home), ...(isClosed === true ? ['--config-file', ownerProfilePath()] : ['--address', address]));
+    return renderEntrances(webUiLink(home), ...(isClosed === true ? ['--config-file', ownerProfilePath()] : ['--address', address]));
   }
   if (workersWebUi === undefined) return undefined;
   const token = findIssuedToken(home);
-  return lines(token === undefined ? workersWebUi : loginLink(workersWebUi, token));
+  return renderEntrances(token === undefined ? workersWebUi : loginLink(workersWebUi, token));
 }

@@ -3,7 +3,7 @@ import type { TemporalSession } from '../temporal/session.ts';
 import { bringHosts, findNewHosts } from './bring-hosts.ts';
 import type { HostDialog } from './host-dialog.ts';
 import { savePools, saveProbes } from './send-hosts.ts';
-import type { ComingHost } from '../../domain/hosts/project-hosts.ts';
+import type { ComingHost } from '../../domain/plan/project-hosts.ts';
 import { defined } from '../../api/defined.ts';
 
 /** What an apply changes in the inventory before it changes a cluster. */

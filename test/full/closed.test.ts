@@ -60,18 +60,19 @@ test('a user without a token gets nothing from Temporal, and the owner needs no 
   expect(JSON.parse(await installed().succeed(['status', '-o', 'json']))).toMatchObject({ healthy: true, closed: true });
 });
 
+const knock = (target: string | undefined) =>
+  new Promise((resolve) => {
+    const [host, port] = target?.split(':') ?? [];
+    const session = connect({ host, port: Number(port), rejectUnauthorized: false, ALPNProtocols: ['h2'], timeout: 20_000 });
+    session.once('error', ({ message }: Error) => resolve(message));
+    for (const event of ['data', 'timeout', 'end']) session.once(event, () => resolve(`${target}: ${event}`));
+    onTestFinished(() => void session.destroy());
+  });
+
 test("every other port of Temporal's server asks for the server's own certificate", async () => {
   const { pid } = requireProcess(installed().home, 'temporal');
   const listening = (await run('ss', ['-Hltunp'])).stdout.split('\n').filter((line) => line.includes(`pid=${pid},`));
   const others = listening.map((line) => line.split(/\s+/)[4]).filter((each) => each !== address());
-  const knock = (target: string | undefined) =>
-    new Promise((resolve) => {
-      const [host, port] = target?.split(':') ?? [];
-      const session = connect({ host, port: Number(port), rejectUnauthorized: false, ALPNProtocols: ['h2'], timeout: 20_000 });
-      session.once('error', ({ message }: Error) => resolve(message));
-      for (const event of ['data', 'timeout', 'end']) session.once(event, () => resolve(`${target}: ${event}`));
-      onTestFinished(() => void session.destroy());
-    });
   expect(await Promise.all(others.map(knock))).toEqual(Array.from({ length: 9 }, () => expect.stringContaining('certificate required')));
 });
 
@@ -139,12 +140,13 @@ test("the link opens the Web UI, and a foreign page in the owner's browser can n
   await page().getByText(runId).first().waitFor();
 });
 
+const decode = async (base = '') => (await fetch(`${base}/decode`, { method: 'POST', body: '{"payloads":[]}' })).status;
+
 test('the codec server answers only at the address that it prints', async () => {
   const [port] = await findFreePorts(1);
   const codec = installed().start(['codec-server', '--port', String(port)]);
   onTestFinished(() => codec.kill('SIGKILL'));
   await expect.poll(codec.story).toContain('Ctrl-C');
-  const decode = async (base = '') => (await fetch(`${base}/decode`, { method: 'POST', body: '{"payloads":[]}' })).status;
   expect([await decode(`http://127.0.0.1:${port}`), await decode(/at (\S+),/.exec(codec.story())?.[1])]).toEqual([403, 200]);
 });
 

@@ -51,7 +51,7 @@ const install = (name: string): Promise<string> =>
 
 /** Runs the CLI as an ordinary user without a session, as after `sudo -u`. */
 function slipway(args: string, variables = '', root = packaged): Promise<ExecResult> {
-  const env = `env -i HOME=/home/lender PATH=/usr/bin:/bin SLIPWAY_CACHE=/opt/cache SLIPWAY_HOME=${shellWord(home)} ${variables}`;
+  const env = `env -i HOME=/home/lender PATH=/usr/bin:/bin SLIPWAY_CACHE=/opt/cache SLIPWAY_OPEN=1 SLIPWAY_HOME=${shellWord(home)} ${variables}`;
   return execInside(computer, `runuser -u lender -- ${env} ${shellWord(node)} ${shellWord(`${root}/cli/slipway.mjs`)} ${args}`);
 }
 

@@ -6,7 +6,7 @@ import type { SshReach } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import type { KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.ts';
-import type { ComingHost } from '../../domain/hosts/project-hosts.ts';
+import type { ComingHost } from '../../domain/plan/project-hosts.ts';
 
 /** Inputs and results of the short workflows that the CLI starts, for example to preview a change or to get credentials. */
 

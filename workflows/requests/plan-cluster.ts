@@ -34,7 +34,7 @@ import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { versionToRehearse } from '../../domain/rollout/rehearsal.ts';
 import { warnOfMirror } from '../../domain/mirror/mirror-object.ts';
 import type { createInventoryActivities } from '../../activities/hosts/inventory-activities.ts';
-import { listHostTurns } from '../../domain/hosts/project-hosts.ts';
+import { listHostTurns } from '../../domain/plan/project-hosts.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, checkVariableChange } =

@@ -66,7 +66,7 @@ test('what a worker has joined with is good only for its own Node', async () => 
 });
 
 test("flannel's token on a worker changes only that Node, and not its labels", async () => {
-  const token = 'tr -d "\\n" </proc/$(pgrep -x flanneld)/root/run/secrets/kubernetes.io/serviceaccount/token';
+  const token = 'cat /proc/$(pgrep -x flanneld)/root/var/run/secrets/kubernetes.io/serviceaccount/token';
   const asFlannel = `kubectl --server https://${endpoint}:6443 --certificate-authority /etc/kubernetes/pki/ca.crt --token "$(${token})"`;
   const patch = (node: string, change: object) =>
     on(1, `${asFlannel} patch node ${node} --subresource status -p '${JSON.stringify(change)}'`);
@@ -102,19 +102,20 @@ const all = '22 2379 2380 6443 10250';
 
 test("a new cluster's ports answer its Machines and no stranger, in IPv4 and IPv6, and `host check` does not mind", async () => {
   expect([await openPorts(1), await openPorts(2)]).toEqual([all, '22 6443']);
-  for (const index of [0, 2])
+  for (const index of [0, 2]) {
     await on(index, `sysctl -w net.ipv6.conf.eth0.disable_ipv6=0; ip address add fd00:5::${index + 1}/64 dev eth0 nodad`);
+  }
   expect(await openPorts(2, 'fd00:5::1')).toBe('22 6443');
   await on(2, `bash -c 'echo >/dev/udp/${addressOf(0)}/8472; echo >/dev/udp/fd00:5::1/8472'`);
   expect(await on(0, 'nft list table inet slipway')).toContain('udp dport 8472 counter packets 2 ');
-  await installed().succeed(['host', 'check']);
+  await installed().succeed(['host', 'check', '--all']);
 });
 
 test('the firewall is back after a reboot, and after somebody has deleted its table', async () => {
   await docker.getContainer(lab.hosts[1]?.name ?? '').restart();
   await on(0, 'nft delete table inet slipway');
   for (const index of [1, 0]) {
-    await until('the table', async () => (await on(index, 'nft list table inet slipway')).includes(addressOf(1)), { timeoutMs: 120_000 });
+    await expect.poll(() => on(index, 'nft list table inet slipway'), { timeout: 120_000, interval: 1000 }).toContain(addressOf(1));
   }
 });
 

@@ -24,6 +24,12 @@ rmdir /etc/slipway/egress
 systemctl daemon-reload
 systemctl try-restart containerd
 fi
+if [ -d /etc/slipway/firewall ]; then
+systemctl disable --quiet --now slipway-firewall.service 2>/dev/null
+rm -rf /etc/systemd/system/slipway-firewall.service /etc/slipway/firewall
+PATH=$PATH:/usr/sbin:/sbin nft delete table inet slipway 2>/dev/null
+systemctl daemon-reload
+fi
 rmdir /etc/slipway 2>/dev/null
 systemctl daemon-reload
 systemctl reset-failed slipway-haproxy.service slipway-keepalived.service slipway-address.service 2>/dev/null

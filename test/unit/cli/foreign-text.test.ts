@@ -17,7 +17,7 @@ const colors = pc.createColors(false);
 afterEach(() => void vi.restoreAllMocks());
 
 async function written(stream: NodeJS.WriteStream, write: () => unknown): Promise<string> {
-  const spy = vi.spyOn(stream, 'write').mockReturnValue(true);
+  const spy = vi.spyOn(stream, 'write').mockReturnValue(true).mockClear();
   await write();
   return spy.mock.calls.map(([text]) => String(text)).join('');
 }

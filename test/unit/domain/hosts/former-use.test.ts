@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { chooseHosts } from '../../../../domain/hosts/choose-hosts.ts';
 import { afterUse, describeOtherUse, type HostEntry, type HostUse } from '../../../../domain/hosts/host.ts';
-import { projectHosts, withComingHosts } from '../../../../domain/hosts/project-hosts.ts';
+import { projectHosts, withComingHosts } from '../../../../domain/plan/project-hosts.ts';
 
 const cluster = { installation: 'i', name: 'prod', uid: 'u1' };
 const other = { ...cluster, name: 'test', uid: 'u2' };

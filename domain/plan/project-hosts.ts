@@ -1,9 +1,9 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { ProjectedStep } from '../plan/project-step.ts';
+import type { ProjectedStep } from './project-step.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
-import { chooseHosts, type HostRequest } from './choose-hosts.ts';
-import { afterUse, describeOtherUse, type Host, type HostEntry } from './host.ts';
+import { chooseHosts, type HostRequest } from '../hosts/choose-hosts.ts';
+import { afterUse, describeOtherUse, type Host, type HostEntry } from '../hosts/host.ts';
 import { findOwner } from '../state/owner.ts';
 
 /** A plan's new Machines that get their hosts together, and the Machines that leave theirs afterwards. */
