@@ -2,8 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { errnoOf } from '../../client/errors.ts';
 import type { LocalHome } from '../../client/local/home.ts';
 import { withHomeLock } from '../../client/local/lock.ts';
-import { isRunning, readRecord, removeRecord, type LocalProcessName } from '../../client/local/process-record.ts';
+import { isRunning, readRecord, removeRecord, type LocalProcessName, runningRecord } from '../../client/local/process-record.ts';
 import { writeSuccess, writeWarning } from '../terminal.ts';
+import { accepts } from '../../client/temporal/listening.ts';
 
 const POLL_MS = 50;
 
@@ -29,9 +30,13 @@ export async function stopProcesses(home: LocalHome): Promise<void> {
 
 export const webUiProcesses = ['web-ui-gate', 'web-ui'] as const;
 
-/** Stops the Web UI of a closed installation. It has nothing to save. */
+/** Stops the Web UI of a closed installation. It has nothing to save. A killed process can hold its port for a moment longer. */
 export async function stopWebUi(home: LocalHome): Promise<void> {
+  const gate = runningRecord(home, 'web-ui-gate');
   await Promise.all(webUiProcesses.map((name) => stopRecorded({ home, name, graceMs: 0 })));
+  const deadline = Date.now() + 2_000;
+  const isHeld = async () => gate !== undefined && Date.now() < deadline && (await accepts(new URL(gate.address).host));
+  while (await isHeld()) await delay(POLL_MS);
 }
 
 function tell(what: string, outcome: StopOutcome): void {

@@ -1,5 +1,6 @@
 import { createServer, request, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { request as requestWithTls, type RequestOptions } from 'node:https';
+import { text } from 'node:stream/consumers';
 
 /**
  * Stores the token of a link where Temporal's Web UI looks for it. A cookie would not do, because a browser sends those to every port of
@@ -33,7 +34,10 @@ export function loginLink(webUi: string, token: string, page = ''): string {
 export function createWebUiGate(webUi: RequestOptions): Server {
   const forward = (asked: IncomingMessage, answer: ServerResponse): void => {
     const { method, url: path, headers } = asked;
+    const needsLogin = path?.split('?')[0] === '/api/v1/settings' && headers.authorization !== undefined;
+    if (needsLogin) delete headers['accept-encoding'];
     const sent = (webUi.ca === undefined ? request : requestWithTls)({ ...webUi, method, path, headers }, (got) => {
+      if (needsLogin) return void sendWithLogin(got, answer).catch(() => answer.destroy());
       got.on('error', () => answer.destroy()).pipe(answer.writeHead(got.statusCode ?? 502, got.headers));
     });
     sent.on('error', () => (answer.headersSent ? answer.destroy() : answer.writeHead(502).end("Temporal's Web UI does not answer\n")));
@@ -44,4 +48,11 @@ export function createWebUiGate(webUi: RequestOptions): Server {
     if (asked.url?.split('?')[0] !== '/login') return forward(asked, answer);
     answer.writeHead(200, { 'Content-Type': 'text/html', 'X-Frame-Options': 'DENY' }).end(loginPage);
   });
+}
+
+/** Passes the Web UI's settings on with its login switched on. Otherwise it would discard the token. */
+async function sendWithLogin(got: IncomingMessage, answer: ServerResponse): Promise<void> {
+  const { 'content-length': _length, ...headers } = got.headers;
+  const settings: object = JSON.parse(await text(got));
+  answer.writeHead(got.statusCode ?? 502, headers).end(JSON.stringify({ ...settings, Auth: { Enabled: true } }));
 }

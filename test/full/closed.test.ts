@@ -169,7 +169,12 @@ test('the installation stays closed if its server is killed or its credentials a
 test('an installation is opened and closed again with its histories and its worker, and warns while it is open', async () => {
   const { pid } = requireProcess(installed().home, 'worker');
   const warning = /this installation is open: .*slipway up --close/;
-  for (const args of [['up', '--open'], ['up'], ['status'], ['host', 'add', '127.0.0.1', '--port', '1']]) {
+  for (const args of [
+    ['up', '--open'],
+    ['up'],
+    ['status'],
+    ['host', 'add', '127.0.0.1', '--port', '1', '--user', 'nobody', '--key-file', at('ro')],
+  ]) {
     expect((await installed().run(args)).stderr).toMatch(warning);
   }
   const list = ['workflow', 'list', '--query', 'WorkflowType="joinMachine"'];
