@@ -69,6 +69,7 @@ import { createUptimeActivities } from './watch/uptime-activities.ts';
 import { createWebhookActivities } from './recovery/webhook-activities.ts';
 import { findJumpAccess } from './hosts/host-of-machine.ts';
 import { isServingOnHosts } from './kubernetes/is-serving.ts';
+import { createRotationActivities } from './pki/rotation-activities.ts';
 
 type DepsOf<Create extends (deps: never, ...more: never[]) => unknown> = Parameters<Create>[0];
 
@@ -117,7 +118,7 @@ export function createActivities(services: Services, deps: Deps) {
       continueCluster,
       describe: deps.describe,
       findMoved: (hostKey, before) => inventory.findMoved(hostKey, before),
-      findJumpHost: (target) => findJumpAccess(inventory, target),
+      findJumpHost: (target) => findJumpAccess(hosts, target),
     }),
     ...createCommandActivities(deps.commands),
     ...createContinuationActivities(services, keeper),
@@ -146,6 +147,7 @@ export function createActivities(services: Services, deps: Deps) {
     ...createEndpointActivities(services),
     ...createInfrastructureActivities(services),
     ...createSoftwareActivities(services),
+    ...createRotationActivities(services),
     ...createRemovalActivities(services),
     ...createRemediationActivities(onHosts),
     ...createPatchActivities(services),

@@ -7,8 +7,9 @@ export const APPROVE_BEFORE_ANNOTATION = 'slipway.dev/approve-before';
 /**
  * - control-plane: before the first control-plane Machine is replaced
  * - after-canary: after the first replaced Machine of a pool is available, before the pool's other Machines
+ * - old-keys: before a rotation distrusts the old keys; every cluster has this one
  */
-export const APPROVAL_GATES = ['control-plane', 'after-canary'] as const;
+export const APPROVAL_GATES = ['control-plane', 'after-canary', 'old-keys'] as const;
 
 export type ApprovalGate = (typeof APPROVAL_GATES)[number];
 
@@ -27,7 +28,9 @@ export const approvalGates = ({ annotations }: Metadata): readonly ApprovalGate[
 export const checkApprovalGates: Check<string> = (text) => {
   const unknown = listWords(text).find((word) => !APPROVAL_GATES.some((gate) => gate === word));
   if (unknown === undefined) return undefined;
-  const known = APPROVAL_GATES.map((gate) => `"${gate}"`).join(' and ');
+  const known = APPROVAL_GATES.filter((gate) => gate !== 'old-keys')
+    .map((gate) => `"${gate}"`)
+    .join(' and ');
   return {
     reason: 'Unsupported value',
     message: `there is no gate ${JSON.stringify(unknown)}`,

@@ -34,6 +34,7 @@ for version in $versions; do
 done
 
 if [ $# -eq 1 ] && ! grep -qs '^SLIPWAY_CLOSED=1' .env; then
+  docker compose stop worker second-worker
   printf '\nSLIPWAY_CLOSED=1\n' >> .env
   echo 'Closing the installation. Each user needs a token: docker compose exec -T worker node dist/cli/bin.mjs user add NAME' >&2
 fi

@@ -81,6 +81,7 @@ export async function composeActivities(
   const apiClients = createApiClients({
     credentials,
     now,
+    authoritiesOf: async (uid) => (await secrets.loadPki(uid)).ca.certificatePem,
     proxyFor: async (access) => ((await ofCluster(access.clusterUid)) === 'ssh' ? apiProxy.urlFor(access) : undefined),
   });
   const providers = createProviders({ config, docker, store, records, secrets, apiClients, hosts });

@@ -29,11 +29,11 @@ export async function connectTemporal() {
     }
     if (isDeepStrictEqual(tls, current.options.tls)) return;
     // Opens new connections with the renewed certificates, because a connection keeps its old ones and cannot reconnect once they expire.
-    // This also takes the worker along when its installation is closed or opened.
     const before = current;
     current = await connectPair({ ...before.options, ...renewed });
     for (const worker of workers) worker.connection = current.native;
-    setTimeout(() => void closePair(before).catch(() => undefined), LINGER_MS).unref();
+    // Leaves the former client to fall idle, because a retry of Temporal's library on a closed one would end the process.
+    setTimeout(() => void before.native.close().catch(() => undefined), LINGER_MS).unref();
     logger.info('the worker uses new certificates for Temporal');
   };
 

@@ -26,6 +26,7 @@ export * from './requests/requests.ts';
 export { acceptReaders, answerReader } from './requests/readers.ts';
 export { renewCertificates } from './steps/renew-certificates.ts';
 export { defragmentEtcd } from './steps/defragment-etcd.ts';
+export { rotateKeys } from './steps/rotate-keys.ts';
 export { rotateSecretsKey } from './steps/rotate-secrets-key.ts';
 export { installRelease, uninstallRelease } from './steps/helm-releases.ts';
 export { configureDetector } from './steps/configure-detector.ts';

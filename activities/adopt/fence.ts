@@ -23,7 +23,7 @@ export type Fence = ReturnType<typeof createFence>;
 type Deps = HostDeps & {
   readonly store: Store;
   readonly records: Pick<ClusterRecords, 'load'>;
-  readonly secrets: Pick<ClusterSecrets, 'loadSshKey'>;
+  readonly secrets: Pick<ClusterSecrets, 'loadFirstSshKey'>;
   readonly destination: BackupDestination;
   readonly now: () => number;
 };
@@ -53,7 +53,7 @@ export function createFence({ store, records, secrets, destination, inventory, r
   /** Signs the mark with a key that no host has, because otherwise root on one host could end the cluster's management. */
   const markOf = async (uid: string, { at, installation }: TakeOver): Promise<string> => {
     const text = `take-over.${at}.${installation}`;
-    const { privateKey } = await secrets.loadSshKey(uid);
+    const { privateKey } = await secrets.loadFirstSshKey(uid);
     return `${text}.${createHmac('sha256', privateKey).update(text).digest('hex')}`;
   };
 

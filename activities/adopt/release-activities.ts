@@ -1,11 +1,6 @@
 import { listOwnerDuties, type OwnerDuty } from '../../domain/release/owner-duties.ts';
 import type { Host } from '../../domain/hosts/host.ts';
-import {
-  clusterKeyPath,
-  leaveHostScript,
-  unmarkNodesScript,
-  requestServingCertificatesScript,
-} from '../../domain/hosts/machine-scripts.ts';
+import { leaveHostScript, unmarkNodesScript, requestServingCertificatesScript } from '../../domain/hosts/machine-scripts.ts';
 import type { Safeguards } from '../../api/safeguards.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
@@ -19,6 +14,7 @@ import { sshTarget } from '../ssh/ssh-target.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import { clusterOn, forgetHosts } from './behind-fence.ts';
 import { onHostQueue } from '../runtime/placement.ts';
+import { clusterKeyPath } from '../../domain/kubeadm/paths.ts';
 
 type Deps = HostDeps & {
   readonly records: Pick<ClusterRecords, 'load'>;

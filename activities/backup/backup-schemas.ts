@@ -11,7 +11,7 @@ import {
   type BackupHost,
 } from '../../domain/backup/backup-manifest.ts';
 import { revisionSchema } from '../store/cluster-revisions.ts';
-import { pkiSchema, sshKeySchema } from '../store/secret-values.ts';
+import { pkiSchema, sshKeySchema, keyRingSchema } from '../store/secret-values.ts';
 
 /** These schemas check what is read from a backup, because it may come from outside or from another Slipway version. */
 
@@ -102,9 +102,10 @@ const poolEnvelope = z.looseObject({
 
 export const secretsSchema: z.ZodType<BackupSecrets> = z.object({
   pki: pkiSchema,
+  keyRing: keyRingSchema.exactOptional(),
   ssh: sshKeySchema,
   hostKeys: z.record(z.string(), sshKeySchema),
-  secretsKeys: z.record(z.string().regex(/^(seed|[1-9]\d*)$/), z.string()).exactOptional(),
+  secretsKeys: z.record(z.string().regex(/^(seed(-\d+)?|[1-9]\d*)$/), z.string()).exactOptional(),
   interned: texts,
   delivered: texts,
   hosts: z.array(z.custom<BackupHost>((value) => hostEnvelope.safeParse(value).success)).exactOptional(),

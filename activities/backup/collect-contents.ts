@@ -12,7 +12,10 @@ import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 
-type HeldSecrets = Pick<ClusterSecrets, 'loadPki' | 'loadSshKey' | 'listReferenced' | 'ensureHostKey' | 'listSecretsKeys'>;
+type HeldSecrets = Pick<
+  ClusterSecrets,
+  'loadPki' | 'loadFirstSshKey' | 'loadKeyRing' | 'listReferenced' | 'ensureHostKey' | 'listSecretsKeys'
+>;
 
 export type BackupContents = { readonly manifest: BackupManifest; readonly revisions: Buffer; readonly secrets: Buffer };
 
@@ -77,15 +80,17 @@ export async function collectContents(request: {
 }
 
 async function collectSecrets(uid: string, machines: readonly { readonly uid: string }[], secrets: HeldSecrets): Promise<BackupSecrets> {
-  const [pki, ssh, { interned, delivered }, secretsKeys, hostKeys] = await Promise.all([
+  const [pki, ssh, keyRing, { interned, delivered }, secretsKeys, hostKeys] = await Promise.all([
     secrets.loadPki(uid),
-    secrets.loadSshKey(uid),
+    secrets.loadFirstSshKey(uid),
+    secrets.loadKeyRing(uid),
     secrets.listReferenced(uid),
     secrets.listSecretsKeys(uid),
     Promise.all(machines.map(async (machine) => [machine.uid, await secrets.ensureHostKey(uid, machine.uid)] as const)),
   ]);
   return {
     pki,
+    ...(keyRing.changedAt > 0 && { keyRing }),
     ssh: { privateKey: ssh.privateKey, publicKey: ssh.publicKey },
     hostKeys: Object.fromEntries(hostKeys.map(([machine, { privateKey, publicKey }]) => [machine, { privateKey, publicKey }])),
     ...(Object.keys(secretsKeys).length === 0 ? {} : { secretsKeys }),

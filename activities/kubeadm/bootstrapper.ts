@@ -17,8 +17,8 @@ import { stopApiServerScript, stopControlPlaneScript } from '../../domain/kubead
 import { kubeadmLimits, longestWaitSeconds } from '../../domain/kubeadm/time-limits.ts';
 import { upgradeScript, deprecatedUseScript } from '../../domain/kubeadm/upgrade-scripts.ts';
 import { certificateExpiry } from '../pki/certificate-authority.ts';
-import type { Bootstrapper } from '../seams/bootstrapper.ts';
-import type { CommandRunner, RemoteFile, SshTarget } from '../seams/command-runner.ts';
+import { type Bootstrapper, type BootstrapOptions } from '../seams/bootstrapper.ts';
+import { type CommandRunner, type RemoteFile, type SshTarget, type CommandResult } from '../seams/command-runner.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 import { lastStartScript } from '../ssh/durable-script.ts';
 import { configureDetector } from './configure-detector.ts';
@@ -27,6 +27,7 @@ import { configureLogin } from './configure-login.ts';
 import { CertificateUnreadableError, NoPackageSourcesError, UpdatesFailedError } from './errors.ts';
 import { kubeletProblemScript, readKubeletProblem } from './kubelet-problem.ts';
 import { settingsPaths, settingsScript } from '../../domain/kubeadm/settings-script.ts';
+import { keyScript, readKeyMarkScript } from '../../domain/kubeadm/key-scripts.ts';
 
 const filesTimeoutMs = 30_000;
 const readTimeoutMs = 10_000;
@@ -55,6 +56,18 @@ const operations: Readonly<Record<KubeadmStage, string>> = {
 /** Runs the Machine's own kubeadm over SSH. */
 export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
   const read = (target: SshTarget, script: string, signal: AbortSignal) => runner.run(target, script, { signal, timeoutMs: readTimeoutMs });
+  const changeFiles = async (
+    target: SshTarget,
+    { desired, machine, staged, step, generation }: Omit<Parameters<Bootstrapper['changeSettings']>[1], 'changed' | 'removed'>,
+    { name, script }: { readonly name: string; readonly script: string },
+    options: BootstrapOptions,
+  ): Promise<CommandResult> => {
+    await runner.writeFiles(target, staged, { signal: options.signal, timeoutMs: filesTimeoutMs });
+    const limits = kubeadmLimits(longestWaitSeconds(desired, machine));
+    const result = await runner.runDurable(target, { operation: `${name}-${step}`, generation, script, ...limits }, options);
+    await read(target, `rm -rf ${settingsPaths.staged}`, options.signal);
+    return result;
+  };
   return {
     async writeBootstrapData(target, { files }, signal) {
       const options = { signal, timeoutMs: filesTimeoutMs };
@@ -143,17 +156,9 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     readDeprecatedUse: async (target, signal) => (await read(target, deprecatedUseScript, signal)).stdout,
     hasRunInit: async (target, signal) =>
       (await read(target, `grep -qsx 'kind: InitConfiguration' ${kubeadmConfigPath}`, signal)).exitCode === 0,
-    async changeSettings(target, { staged, step, generation, ...change }, options) {
-      await runner.writeFiles(target, staged, { signal: options.signal, timeoutMs: filesTimeoutMs });
-      const limits = kubeadmLimits(longestWaitSeconds(change.desired, change.machine));
-      const result = await runner.runDurable(
-        target,
-        { operation: `settings-${step}`, generation, script: settingsScript(change), ...limits },
-        options,
-      );
-      await read(target, `rm -rf ${settingsPaths.staged}`, options.signal);
-      return result;
-    },
+    changeSettings: (target, change, options) => changeFiles(target, change, { name: 'settings', script: settingsScript(change) }, options),
+    readKeyMark: async (target, signal) => (await read(target, readKeyMarkScript, signal)).stdout.trim(),
+    changeKeys: (target, change, options) => changeFiles(target, change, { name: 'keys', script: keyScript(change) }, options),
     async kubeletProblem(target, signal) {
       return readKubeletProblem((await read(target, kubeletProblemScript, signal)).stdout);
     },

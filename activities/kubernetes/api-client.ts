@@ -21,6 +21,8 @@ const credentialHours = 1;
  * expire during a request.
  */
 const renewAfterMs = 30 * 60_000;
+/** Shorter than any phase of a rotation of keys. */
+const authoritiesEveryMs = 5_000;
 
 export type ApiClients = {
   readonly config: KubeConfig;
@@ -37,13 +39,24 @@ export type ApiClients = {
 export function createApiClients(deps: {
   readonly credentials: Pick<ClusterCredentials, 'adminKubeconfig'>;
   readonly now: () => number;
+  /** Returns the authorities that a cluster trusts. A client is replaced when they change. */
+  readonly authoritiesOf?: (clusterUid: string) => Promise<string>;
   /** Returns the URL of the proxy that leads to a cluster's API server, or undefined if the worker reaches it directly. */
   readonly proxyFor?: (access: ApiAccess) => Promise<string | undefined>;
 }) {
   const cache = new ClusterCache<{ readonly clients: ApiClients; readonly since: number }>();
+  const authorities = new ClusterCache<{ readonly pem: string | undefined; readonly at: number }>();
+  const readAuthorities = async (uid: string): Promise<string | undefined> => {
+    const known = authorities.get(uid);
+    if (known !== undefined && Math.abs(deps.now() - known.at) < authoritiesEveryMs) return known.pem;
+    // A cluster stays reachable while the store is away.
+    const pem = await deps.authoritiesOf?.(uid).catch(() => known?.pem);
+    authorities.set(uid, { pem, at: deps.now() });
+    return pem;
+  };
   return async (access: ApiAccess): Promise<ApiClients> => {
     const proxyUrl = await deps.proxyFor?.(access);
-    const key = `${access.clusterUid} ${access.server} ${proxyUrl}`;
+    const key = `${access.clusterUid} ${access.server} ${proxyUrl} ${await readAuthorities(access.clusterUid)}`;
     const cached = cache.get(key);
     if (cached !== undefined && deps.now() - cached.since < renewAfterMs) return cached.clients;
     const kubeconfig = await deps.credentials.adminKubeconfig(access.clusterUid, {

@@ -67,6 +67,22 @@ export async function signClientCertificate(request: {
   return { certificatePem: encodeCertificate(certificate), privateKeyPem: encodePrivateKey(KeyObject.from(keys.privateKey)) };
 }
 
+/** Returns the certificate of the authority `subject` as `issuer` would have issued it. */
+export async function crossSign(subject: CertificateAndKey, issuer: CertificateAndKey): Promise<string> {
+  const [own, signer] = [new X509Certificate(subject.certificatePem), new X509Certificate(firstCertificate(issuer.certificatePem))];
+  const certificate = await X509CertificateGenerator.create({
+    serialNumber: createSerialNumber(),
+    issuer: signer.subjectName,
+    subject: own.subjectName,
+    notBefore: own.notBefore,
+    notAfter: own.notAfter,
+    publicKey: own.publicKey,
+    ...(await readSigningKey(issuer.privateKeyPem)),
+    extensions: own.extensions,
+  });
+  return encodeCertificate(certificate);
+}
+
 function assertLifetime(request: { readonly now: number; readonly notAfter: number }, caEnds: number): void {
   if (!Number.isFinite(request.notAfter) || request.notAfter <= request.now) {
     throw new CertificateLifetimeError('a client certificate must expire in the future; give a lifetime greater than zero');

@@ -83,6 +83,8 @@ export function byProvider<Name extends string>(
       readDeprecatedUse: on(({ bootstrapper }, ...args) => bootstrapper.readDeprecatedUse(...args)),
       hasRunInit: on(({ bootstrapper }, ...args) => bootstrapper.hasRunInit(...args)),
       changeSettings: on(({ bootstrapper }, ...args) => bootstrapper.changeSettings(...args)),
+      readKeyMark: on(({ bootstrapper }, ...args) => bootstrapper.readKeyMark(...args)),
+      changeKeys: on(({ bootstrapper }, ...args) => bootstrapper.changeKeys(...args)),
       journal: on(({ bootstrapper }, ...args) => bootstrapper.journal(...args)),
       configureDetector: on(({ bootstrapper }, ...args) => bootstrapper.configureDetector(...args)),
       configureEgress: on(({ bootstrapper }, ...args) => bootstrapper.configureEgress(...args)),

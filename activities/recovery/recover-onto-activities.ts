@@ -22,6 +22,7 @@ import { cancellationSignal, currentWorkflow, reportProgress } from '../runtime/
 import { RecordConflictError } from '../store/errors.ts';
 import type { CommandedSchedule, PatchSchedule } from '../../domain/state/schedules.ts';
 import { ignoreAway, withRoutes } from '../runtime/placement.ts';
+import { withoutSeeds } from '../store/cluster-secrets.ts';
 
 export type SourceRequest = Omit<BackupCheck, 'cluster' | 'uid'> & {
   /** Name of the new cluster. */
@@ -120,7 +121,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
         request.endpoint,
       );
       // The new cluster needs the old encryption keys to read the snapshot's Secrets, but derives later keys from its own random seed.
-      const { seed: _seed, ...usedKeys } = secretsKeys;
+      const usedKeys = withoutSeeds(secretsKeys);
       // If the new cluster gets its own keys, drops the certificate authorities that the backed-up cluster's manifest provides.
       const { pki: provided, ...rest } = moved;
       const before: DesiredCluster = keys === 'own' || provided === undefined ? rest : { ...rest, pki: provided };

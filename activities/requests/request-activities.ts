@@ -20,6 +20,8 @@ import type { Infrastructure } from '../seams/provider.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { type Router, ignoreAway, isOverSsh, toReferredCluster, withRoutes } from '../runtime/placement.ts';
+import { createSshKey } from '../store/ssh-keys.ts';
+import { lendKey } from '../hosts/host-of-machine.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 type MachineReference = SshReach & { readonly name: string; readonly uid: string };
@@ -97,10 +99,12 @@ export function createRequestActivities(
       };
     },
 
+    /** Returns a key that opens only this Machine, and only for two minutes. */
     async issueMachineAccess(request: MachineRequest): Promise<{ sealed: string }> {
       const { uid } = request.cluster.identity;
-      const [key, hostKey] = await Promise.all([secrets.loadSshKey(uid), secrets.ensureHostKey(uid, request.machine.uid)]);
+      const [key, hostKey] = [createSshKey('slipway'), await secrets.ensureHostKey(uid, request.machine.uid)];
       const address = sshAddress(request.machine);
+      await lendKey(runner, sshTarget({ cluster: request.cluster.identity, machine: request.machine }), key);
       const moved = address.hostKey === undefined ? undefined : await deps.findMoved(address.hostKey, address);
       const jumpHost = address.hostKey === undefined ? undefined : await deps.findJumpHost({ ...address, ...moved });
       const access = { hostKey: hostKey.publicKey, ...address, ...moved, privateKey: key.privateKey, jumpHost };

@@ -8,6 +8,7 @@ import type { BootstrapRole, KubeadmStage, StageRequest } from '../../domain/kub
 import type { UpgradeRequest } from '../../domain/kubeadm/upgrade-scripts.ts';
 import type { CommandResult, RemoteFile, SshTarget } from './command-runner.ts';
 import type { SettingsChange } from '../../domain/kubeadm/settings-script.ts';
+import type { KeyChange } from '../../domain/kubeadm/key-scripts.ts';
 
 export type BootstrapOptions = {
   readonly signal: AbortSignal;
@@ -116,6 +117,14 @@ export interface Bootstrapper {
   changeSettings(
     target: SshTarget,
     command: SettingsChange & { readonly staged: readonly RemoteFile[]; readonly step: number; readonly generation: number },
+    options: BootstrapOptions,
+  ): Promise<CommandResult>;
+  /** Returns the `mark` of the last change of keys that the Machine has finished. */
+  readKeyMark(target: SshTarget, signal: AbortSignal): Promise<string>;
+  /** Like `changeSettings`, for a phase of a rotation of keys. */
+  changeKeys(
+    target: SshTarget,
+    command: KeyChange & { readonly staged: readonly RemoteFile[]; readonly step: number; readonly generation: number },
     options: BootstrapOptions,
   ): Promise<CommandResult>;
   /** Returns the kubelet's own message about why it cannot register its Node, or undefined if it logs none. */

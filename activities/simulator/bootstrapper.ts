@@ -8,6 +8,7 @@ import { at, longPoll, type SimulatorClient } from './client.ts';
 import { SimulatedRefusalError } from './errors.ts';
 import { restartedFor } from '../../domain/rollout/template-parts.ts';
 import { restoredExitCode } from '../../domain/kubeadm/settings-script.ts';
+import { restartedForKeys } from '../../domain/kubeadm/key-scripts.ts';
 
 const succeeded: CommandResult = { exitCode: 0, stdout: '', stderr: '' };
 
@@ -62,6 +63,11 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
     async changeSettings(target, { written, changed }, { signal }) {
       await send('writeFiles', { ...at(target), paths: [...written] }, signal);
       return restartedFor(changed).length === 0 ? succeeded : restartServices(target, restoredExitCode, signal);
+    },
+    readKeyMark: async () => '',
+    async changeKeys(target, change, { signal }) {
+      await send('writeFiles', { ...at(target), paths: [...change.written] }, signal);
+      return restartedForKeys(change).length === 0 ? succeeded : restartServices(target, restoredExitCode, signal);
     },
     async configureDetector(target, detector, { signal }) {
       const setup = detector === undefined ? undefined : renderProblemDetector(detector, { name: target.machine, hasOwnKernel: false });

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ZodType } from 'zod';
 import { sshFingerprint } from '../../domain/hosts/ssh-fingerprint.ts';
 import type { ProvidedPki } from '../../api/desired-cluster.ts';
-import type { BackupSecrets } from '../../domain/backup/backup-manifest.ts';
+import { type BackupSecrets, type KeyRing } from '../../domain/backup/backup-manifest.ts';
 import type { SecretsKeys } from '../../domain/kubeadm/encryption-config.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { createClusterPki, type ClusterPki } from '../pki/cluster-pki.ts';
@@ -11,11 +11,13 @@ import { resolvePki } from '../pki/provided-pki.ts';
 import type { Store } from '../seams/store.ts';
 import { ClusterNotDeletedError, RecordConflictError, SecretBoxError, SecretNotFoundError } from './errors.ts';
 import type { SecretBox } from './secret-box.ts';
-import { createSecretValues, pkiSchema, sshKeySchema } from './secret-values.ts';
+import { createSecretValues, pkiSchema, sshKeySchema, keyRingSchema } from './secret-values.ts';
 import { createSshKey, type SshHostKey, type SshKey } from './ssh-keys.ts';
 import { parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 import { readDeletedAt } from './tombstones.ts';
+import { seedOf } from '../../api/rotate-keys.ts';
+import { bundlePki, trustedKeys, trustedSshKeys } from '../pki/key-ring.ts';
 
 /**
  * A cluster's secrets, encrypted in the store. The first caller generates each of them; all later calls return the
@@ -27,12 +29,18 @@ export type ClusterSecrets = {
    * instead of generating them. Of parallel callers, the first one wins. @throws ClusterDeletedError
    */
   ensure(identity: ClusterIdentity, provided?: ProvidedPki): Promise<void>;
-  /** Generates only the SSH key if it is missing. @returns its authorized_keys line @throws ClusterDeletedError */
+  /** Generates only the SSH key if it is missing. @returns the lines for authorized_keys @throws ClusterDeletedError */
   ensureSshKey(identity: ClusterIdentity): Promise<string>;
-  /** @throws SecretNotFoundError */
+  /** During a rotation, each certificate and public key is followed by the other trusted one. @throws SecretNotFoundError */
   loadPki(uid: string): Promise<ClusterPki>;
   /** @throws SecretNotFoundError */
   loadSshKey(uid: string): Promise<SshKey>;
+  /** Returns the SSH key from before any rotation. Host keys and the marks of take-overs are derived from it. @throws SecretNotFoundError */
+  loadFirstSshKey(uid: string): Promise<SshKey>;
+  /** Its `changedAt` is 0 if the cluster's keys were never rotated. @throws SecretNotFoundError */
+  loadKeyRing(uid: string): Promise<KeyRing>;
+  /** @throws ClusterDeletedError */
+  saveKeyRing(uid: string, ring: KeyRing): Promise<void>;
   /**
    * Returns the Machine's SSH host key, and generates it if it is missing. The Machine gets it when it is created.
    * @throws ClusterDeletedError
@@ -77,7 +85,7 @@ export type ClusterSecrets = {
 
 /** Secrets to restore from a backup. Slipway generates the certificate authorities and keys that are left out. */
 export type RestorableSecrets = Pick<BackupSecrets, 'interned' | 'delivered'> &
-  Partial<Pick<BackupSecrets, 'pki' | 'ssh' | 'hostKeys' | 'secretsKeys'>>;
+  Partial<Pick<BackupSecrets, 'pki' | 'ssh' | 'keyRing' | 'hostKeys' | 'secretsKeys'>>;
 
 const REFERENCE = /^(?<uid>[a-z0-9-]{1,63})\/(?<fingerprint>[0-9a-f]{64})$/;
 
@@ -104,8 +112,17 @@ export function createClusterSecrets(dependencies: {
   };
   const ensureKeyPair = async (uid: string, key: string, make: () => SshKey | Promise<SshKey>): Promise<SshKey> =>
     decode(sshKeySchema, await values.ensure(uid, key, async () => JSON.stringify(await make())), key);
-  const ensureSshKey = async ({ uid, name }: ClusterIdentity): Promise<string> =>
-    (await ensureKeyPair(uid, keyOf(uid, 'ssh'), () => createSshKey(`slipway-${name}`))).publicKey;
+  const findRing = async (uid: string): Promise<KeyRing | undefined> => {
+    const text = await values.find(keyOf(uid, 'key-ring'));
+    return text === undefined ? undefined : decode(keyRingSchema, text, keyOf(uid, 'key-ring'));
+  };
+  const saveKeyRing = (uid: string, ring: KeyRing) => values.replace(uid, keyOf(uid, 'key-ring'), JSON.stringify(ring));
+  const loadFirstPki = async (uid: string) => decode(pkiSchema, await values.load(keyOf(uid, 'pki')), keyOf(uid, 'pki'));
+  const loadFirstSshKey = async (uid: string) => decode(sshKeySchema, await values.load(keyOf(uid, 'ssh')), keyOf(uid, 'ssh'));
+  const ensureSshKey = async ({ uid, name }: ClusterIdentity): Promise<string> => {
+    const [first, ring] = [await ensureKeyPair(uid, keyOf(uid, 'ssh'), () => createSshKey(`slipway-${name}`)), await findRing(uid)];
+    return ring === undefined ? first.publicKey : trustedSshKeys(ring).join('\n');
+  };
   const listSecretsKeys = async (uid: string) => values.list(keyOf(uid, 'secrets-keys', ''));
 
   return {
@@ -114,11 +131,11 @@ export function createClusterSecrets(dependencies: {
     async ensureSecretsKeys(uid, number) {
       // Derives the encryption keys for Secrets from a seed that no Machine gets. So even a store restored from an old backup derives the
       // same keys, and can read the Secrets in newer backups.
-      const seed = await values.ensure(uid, keyOf(uid, 'secrets-keys', 'seed'), () => randomBytes(32).toString('base64'));
+      const name = seedOf(number) === 0 ? 'seed' : `seed-${seedOf(number)}`;
+      const seed = await values.ensure(uid, keyOf(uid, 'secrets-keys', name), () => randomBytes(32).toString('base64'));
       const make = (): string => createHmac('sha256', Buffer.from(seed, 'base64')).update(String(number)).digest('base64');
       if (number > 0) await values.ensure(uid, keyOf(uid, 'secrets-keys', String(number)), make);
-      const { seed: _seed, ...keys } = await listSecretsKeys(uid);
-      return keys;
+      return withoutSeeds(await listSecretsKeys(uid));
     },
     async ensure(identity, provided = {}) {
       // Creates the certificate authorities first, so that no SSH key is generated if that fails.
@@ -127,8 +144,18 @@ export function createClusterSecrets(dependencies: {
       );
       await ensureSshKey(identity);
     },
-    loadPki: async (uid) => decode(pkiSchema, await values.load(keyOf(uid, 'pki')), keyOf(uid, 'pki')),
-    loadSshKey: async (uid) => decode(sshKeySchema, await values.load(keyOf(uid, 'ssh')), keyOf(uid, 'ssh')),
+    async loadPki(uid) {
+      const ring = await findRing(uid);
+      return ring === undefined ? loadFirstPki(uid) : bundlePki(ring);
+    },
+    async loadSshKey(uid) {
+      const ring = await findRing(uid);
+      return ring === undefined ? loadFirstSshKey(uid) : trustedKeys(ring)[0].ssh;
+    },
+    loadFirstSshKey,
+    loadKeyRing: async (uid) =>
+      (await findRing(uid)) ?? { changedAt: 0, settled: { ...(await loadFirstPki(uid)), ssh: await loadFirstSshKey(uid) }, retiredSsh: [] },
+    saveKeyRing,
     async ensureHostKey(uid, machineUid) {
       // Derives the key from the cluster's private key, which no Machine gets. So an older copy of the store can pin newer Machines too.
       const host = await ensureKeyPair(uid, keyOf(uid, 'host-keys', machineUid), async () => {
@@ -149,7 +176,7 @@ export function createClusterSecrets(dependencies: {
       const [interned, delivered] = await Promise.all([read('interned'), read('delivered')]);
       return { interned, delivered };
     },
-    async restore(uid, { pki, ssh, hostKeys = {}, secretsKeys = {}, interned, delivered }) {
+    async restore(uid, { pki, ssh, keyRing, hostKeys = {}, secretsKeys = {}, interned, delivered }) {
       const put = async (key: string, value: object | string): Promise<void> => {
         const text = await values.ensure(uid, key, () => (typeof value === 'string' ? value : JSON.stringify(value)));
         const stored: unknown = typeof value === 'string' ? text : JSON.parse(text);
@@ -159,7 +186,11 @@ export function createClusterSecrets(dependencies: {
           );
         }
       };
-      if (pki !== undefined) await put(keyOf(uid, 'pki'), pki);
+      // Rotated keys differ between backups. An older backup must not bring back those that were replaced.
+      const own = await findRing(uid);
+      if (keyRing !== undefined && keyRing.changedAt > (own?.changedAt ?? 0)) await saveKeyRing(uid, keyRing);
+      if (pki !== undefined && (own ?? keyRing) === undefined) await put(keyOf(uid, 'pki'), pki);
+      else if (pki !== undefined) await values.ensure(uid, keyOf(uid, 'pki'), () => JSON.stringify(pki));
       if (ssh !== undefined) await put(keyOf(uid, 'ssh'), ssh);
       for (const [machine, key] of Object.entries(hostKeys)) await put(keyOf(uid, 'host-keys', machine), key);
       for (const [name, key] of Object.entries(secretsKeys)) await put(keyOf(uid, 'secrets-keys', name), key);
@@ -180,13 +211,17 @@ export function createClusterSecrets(dependencies: {
   };
 }
 
+export function withoutSeeds(keys: SecretsKeys): SecretsKeys {
+  return Object.fromEntries(Object.entries(keys).filter(([name]) => !name.startsWith('seed')));
+}
+
 function decode<T>(schema: ZodType<T>, text: string, key: string): T {
   const decoded = schema.safeParse(parseJson(text));
   if (decoded.success) return decoded.data;
   throw new SecretBoxError(`the secret ${key} has an unknown format; nothing was changed`);
 }
 
-type Kind = 'pki' | 'ssh' | 'host-keys' | 'secrets-keys' | 'interned' | 'delivered';
+type Kind = 'pki' | 'key-ring' | 'ssh' | 'host-keys' | 'secrets-keys' | 'interned' | 'delivered';
 
 function keyOf(uid: string, kind: Kind, ...name: readonly string[]): string {
   return clusterKey(uid, 'secrets', kind, ...name);

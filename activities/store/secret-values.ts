@@ -3,6 +3,7 @@ import type { Store } from '../seams/store.ts';
 import { SecretNotFoundError } from './errors.ts';
 import type { SecretBox } from './secret-box.ts';
 import { assertNotDeleted } from './tombstones.ts';
+import type { KeyRing } from '../../domain/backup/backup-manifest.ts';
 
 const certificateSchema = z.object({ certificatePem: z.string(), privateKeyPem: z.string() });
 
@@ -14,6 +15,14 @@ export const pkiSchema = z.object({
   serviceAccount: z.object({ privateKeyPem: z.string(), publicKeyPem: z.string() }),
 });
 export const sshKeySchema = z.object({ privateKey: z.string(), publicKey: z.string() });
+
+const keysSchema = pkiSchema.extend({ ssh: sshKeySchema });
+export const keyRingSchema = z.object({
+  changedAt: z.number(),
+  settled: keysSchema,
+  next: z.object({ keys: keysSchema, crossCertificatePem: z.string(), isInUse: z.boolean() }).exactOptional(),
+  retiredSsh: z.array(z.string()),
+}) satisfies z.ZodType<KeyRing>;
 
 /** Keeps encrypted texts in the store. Each is bound to its store key, so a value that is copied to another key cannot be decrypted. */
 export function createSecretValues(store: Store, box: SecretBox) {
@@ -27,7 +36,13 @@ export function createSecretValues(store: Store, box: SecretBox) {
     throw new SecretNotFoundError(`the store holds no secret ${key}; nothing was changed`);
   };
   return {
+    find,
     load,
+    /** @throws ClusterDeletedError */
+    async replace(uid: string, key: string, value: string): Promise<void> {
+      await assertNotDeleted(store, uid);
+      await store.put(key, box.encrypt(value, key));
+    },
     /** Decrypts all secrets whose store keys start with `prefix`. The result is indexed by the store key without that prefix. */
     async list(prefix: string): Promise<Readonly<Record<string, string>>> {
       const keys = await store.list(prefix);

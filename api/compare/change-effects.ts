@@ -3,6 +3,7 @@ import { HELM_ANNOTATIONS, AFTER_CHARTS_ANNOTATION } from '../helm-release.ts';
 import { KUBE_PROXY_MODE_ANNOTATION } from '../annotations.ts';
 import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
 import { writeSeconds } from '../validation/durations.ts';
+import { seedOf, KEYS_PER_SEED } from '../rotate-keys.ts';
 
 /**
  * What a changed field does to an existing cluster.
@@ -66,6 +67,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['remediation', 'nodeProblemDetector'], kind: 'RemediationPolicy', field: 'spec.nodeProblemDetector', effect: 'nodes' },
   { path: ['remediation'], kind: 'RemediationPolicy', field: 'spec', effect: 'record' },
   { path: ['egress'], kind: 'ClusterEgress', field: 'spec', effect: 'nodes' },
+  { path: ['rotateKeys'], kind: 'ClusterSafeguards', field: 'spec.rotateKeys', effect: 'nodes' },
   { path: ['firewall'], kind: 'ClusterSafeguards', field: 'spec.firewall', effect: 'nodes' },
   { path: ['trustedNetworks'], kind: 'ClusterSafeguards', field: 'spec.trustedNetworks', effect: 'nodes' },
   { path: ['apiNetworks'], kind: 'ClusterSafeguards', field: 'spec.apiNetworks', effect: 'nodes' },
@@ -141,6 +143,9 @@ const deletionFields = (owner: string): readonly Field[] => [
   { path: ['deletion', 'nodeDeletionTimeoutMs'], field: `${owner}.deletion.nodeDeletionTimeoutSeconds`, effect: 'record', show: inSeconds },
 ];
 
+const showSecretsKey = (key: unknown): unknown =>
+  typeof key === 'number' && seedOf(key) > 0 ? `${key % KEYS_PER_SEED}, from seed ${seedOf(key)}` : key;
+
 const CONFIG = 'spec.kubeadmConfigSpec';
 const INIT = `${CONFIG}.initConfiguration`;
 const JOIN = `${CONFIG}.joinConfiguration`;
@@ -186,7 +191,7 @@ export const CONTROL_PLANE_FIELDS: readonly Field[] = [
   { path: ['join'], field: JOIN },
   { path: ['bootstrap'], field: CONFIG },
   { path: ['ntp'], field: `${CONFIG}.ntp`, effect: 'record' },
-  { path: ['secretsKey'], kind: 'ClusterSafeguards', field: 'spec.secretsKey', effect: 'nodes' },
+  { path: ['secretsKey'], kind: 'ClusterSafeguards', field: 'spec.secretsKey', effect: 'nodes', show: showSecretsKey },
   SAFEGUARDS,
 ];
 

@@ -131,6 +131,7 @@ const viewCluster = (
     failureDomains,
     egress,
     firewall,
+    rotateKeys = {},
     oidc,
     ...fields
   }: DesiredCluster,
@@ -142,6 +143,7 @@ const viewCluster = (
     : { hostFailureDomains: failureDomains, infrastructureKind: 'SSHCluster' }),
   ...selectProvided(pki),
   remediation: viewPolicy(remediation),
+  rotateKeys,
   firewall: firewall !== undefined && firewall.isOff !== true,
   ...defined({ trustedNetworks: firewall?.trustedNetworks, apiNetworks: firewall?.apiNetworks }),
   // Shows the certificates as a secret, because their text would fill the screen.

@@ -194,7 +194,15 @@ const convertControlPlane = (resources: readonly Resource[], name: string): Desi
 const convertSafeguards = (resources: readonly Resource[]): Pick<DesiredControlPlane, 'safeguards' | 'secretsKey'> => {
   const spec = findResource(resources, 'ClusterSafeguards')?.manifest?.spec;
   if (spec === undefined) return {};
-  const { clusterName: _name, secretsKey, firewall: _firewall, trustedNetworks: _trusted, apiNetworks: _api, ...chosen } = spec;
+  const {
+    clusterName: _name,
+    secretsKey,
+    firewall: _firewall,
+    trustedNetworks: _trusted,
+    apiNetworks: _api,
+    rotateKeys: _keys,
+    ...chosen
+  } = spec;
   return withoutEmpty({ safeguards: defined(chosen), secretsKey });
 };
 
@@ -280,6 +288,7 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     ...convertRemediation(resources),
     ...convertAutoscaler(resources),
     ...defined({ egress: convertEgress(resources), firewall: convertFirewall(resources) }),
+    ...withoutEmpty({ rotateKeys: defined(findResource(resources, 'ClusterSafeguards')?.manifest?.spec.rotateKeys ?? {}) }),
     ...defined({ oidc: convertLogin(resources), mirror: convertMirror(resources) }),
     ...withoutEmpty({ checks: sortedByName(resources, 'ClusterCheck').map(convertCheck) }),
     ...withoutEmpty({ drainRules: sortedByName(resources, 'MachineDrainRule').map(convertDrainRule) }),

@@ -31,8 +31,13 @@ import { sshClusterSchema, sshClusterV1Beta2, sshMachineTemplateSchema, sshMachi
 import { sshHostPoolSchema } from './ssh-host-pool.ts';
 import { clusterMirrorSchema } from './cluster-mirror.ts';
 import { checkAnyCidr } from '../validation/networks.ts';
+import { ROTATED_KEYS } from '../rotate-keys.ts';
 
 const safeguard = (name: SafeguardName) => z.boolean().optional().meta({ description: SAFEGUARDS[name], default: true });
+const rotations = (what: string) =>
+  integer({ min: 0, max: 1000, expected: 'use a number from 0 to 1000' })
+    .optional()
+    .meta({ description: `A higher number replaces ${what}.`, default: 0 });
 const networks = list(text(checkAnyCidr), { max: 256 }).optional();
 
 /** Schema of Slipway's ClusterSafeguards kind, which switches security settings. In an existing cluster, omitted ones stay as they are. */
@@ -54,6 +59,21 @@ const clusterSafeguardsSchema = object({
     privateFiles: safeguard('privateFiles'),
     nodeLimits: safeguard('nodeLimits'),
     networkPolicies: safeguard('networkPolicies'),
+    rotateKeys: object({
+      all: rotations('all of the following'),
+      ca: rotations(ROTATED_KEYS.ca),
+      etcdCa: rotations(ROTATED_KEYS.etcdCa),
+      frontProxyCa: rotations(ROTATED_KEYS.frontProxyCa),
+      serviceAccount: rotations(ROTATED_KEYS.serviceAccount),
+      ssh: rotations(ROTATED_KEYS.ssh),
+      secrets: rotations('the key of Secrets by one that no earlier backup can derive'),
+      restartPods: z.boolean().optional().meta({
+        description: 'Restarts the Pods that may know only the old keys, within their disruption budgets.',
+        default: false,
+      }),
+    })
+      .optional()
+      .describe('Replaces keys in place, as after a leak. A number that is left out stays as it is.'),
     firewall: z.boolean().optional().meta({
       description: "On hosts, VXLAN, etcd and the kubelet answer only the cluster's Machines and Pods, and `trustedNetworks`.",
       default: true,

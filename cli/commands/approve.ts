@@ -18,9 +18,10 @@ export function register(command: Command): void {
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME; fleet NAME')
     .addOption(
-      new Option('--gate <gate>', 'cluster: the gate, before the control plane is replaced, or after the first Machine of a pool').choices(
-        APPROVAL_GATES,
-      ),
+      new Option(
+        '--gate <gate>',
+        'cluster: the gate, before the control plane changes, after the first Machine of a pool, or before old keys stop working',
+      ).choices(APPROVAL_GATES),
     )
     .option('--wave <name>', 'fleet: the wave')
     .requiredOption('--reason <text>', 'reason to record in the history', reasonArgument)

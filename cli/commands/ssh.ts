@@ -10,7 +10,7 @@ import { withTemporal } from '../with-temporal.ts';
 export function register(command: Command): void {
   command
     .description(
-      "Logs in to a machine with the cluster's own key, or runs one command on it: slipway ssh MACHINE -- systemctl status kubelet\n" +
+      'Logs in to a machine with a key that lasts two minutes, or runs one command on it: slipway ssh MACHINE -- systemctl status kubelet\n' +
         "Exits as ssh does: with the command's exit code, or 255 if the connection failed.",
     )
     .argument('<machine>', 'MACHINE or machine/MACHINE')

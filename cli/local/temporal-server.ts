@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync, existsSync } from 'node:fs';
 import { versions } from '../../api/versions.mjs';
 import { SetupError } from '../../client/errors.ts';
 import type { LocalHome } from '../../client/local/home.ts';
@@ -10,7 +10,7 @@ import { hasStuckDatabase } from '../../client/temporal/stuck-database.ts';
 import { toolPath, ownerProfilePath } from '../../config/tool-paths.mjs';
 import { writeStory, writeWarning } from '../terminal.ts';
 import { rememberPorts, requireFreePorts, webUiPort } from './ports.ts';
-import { SERVER_GRACE_MS, stopRecorded, stopWebUi } from './stop-process.ts';
+import { SERVER_GRACE_MS, stopRecorded, stopWebUi, WORKER_GRACE_MS } from './stop-process.ts';
 import { migrateTemporalDatabase, forgetMembers, searchAttributeArgs } from './temporal-database.ts';
 import { readOwnerProfile } from '../../config/temporal-config.mjs';
 import { configureClosedServer } from './closed-server.ts';
@@ -36,6 +36,9 @@ export async function ensureTemporalServer(request: Request): Promise<{ readonly
   const cli = await requireCli();
   if (closed) await requireServer();
   await stopWebUi(home);
+  // A worker's polls would wait a minute on its former connection.
+  const hasOtherLogin = closed ? !hasCredentials(home) : existsSync(ownerProfilePath());
+  if (hasOtherLogin) await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS });
   if (running !== undefined) await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS });
   await requireFreePorts([{ port, purpose: "Temporal's server", flag: '--port', variable: 'SLIPWAY_TEMPORAL_PORT' }, webUiPort(uiPort)]);
   const isMigrated = await migrateTemporalDatabase(cli, home.database, { creates: closed });

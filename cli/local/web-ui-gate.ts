@@ -16,7 +16,7 @@ const loginPage = `<!doctype html>
   history.replaceState(null, '', '/login');
   // Tries the token first, so that a foreign page cannot replace a valid one.
   if (accessToken && (await fetch('/api/v1/namespaces', { headers: { authorization: 'Bearer ' + accessToken } })).ok) {
-    localStorage.setItem('AuthUser', JSON.stringify({ accessToken }));
+    localStorage.setItem('AuthUser', JSON.stringify({ accessToken, name: 'Slipway' }));
     location.replace(location.origin + page);
   } else document.querySelector('p').hidden = false;
 </script>

@@ -31,7 +31,7 @@ const [KEY, JUMP_KEY, KNOWN_HOSTS] = ['key', 'jump_key', 'known_hosts'];
 const JUMP_ALIAS = 'jump_host';
 
 /**
- * Runs the system's ssh with the cluster's key and the stored host key of the machine. Both are in a temporary folder
+ * Runs the system's ssh with the issued key and the stored host key of the machine. Both are in a temporary folder
  * that only the user can read. Ignores the user's own SSH configuration. Returns ssh's exit code.
  */
 export async function runSsh(access: MachineAccess, remote: readonly string[]): Promise<number> {

@@ -44,15 +44,10 @@ export async function isServing(address: string, timeoutMs = 2_000, tls?: Connec
   }).finally(() => session.destroy());
 }
 
-/** Rejects if a server that has not answered a client without TLS for a second completes a TLS handshake. Otherwise waits for `answer`. */
-export async function unlessItNeedsTls<T>(address: string, answer: Promise<T>): Promise<T> {
-  const waited = await Promise.race([answer.then(() => false), delay(1_000, true, { ref: false })]);
-  // The probe sends nothing, so it need not check the certificate.
-  if (waited && (await isServing(address, undefined, { rejectUnauthorized: false }))) throw new TlsNeededError('it asks for TLS');
-  return answer;
+/** Returns whether a server asks for TLS. A client without TLS would take it for a busy one. The probe sends nothing, and so trusts anybody. */
+export function asksForTls(address: string): Promise<boolean> {
+  return isServing(address, 1_000, { rejectUnauthorized: false, ca: [] });
 }
-
-export class TlsNeededError extends Error {}
 
 /** Returns whether a server listens at an address. */
 export async function accepts(address: string): Promise<boolean> {

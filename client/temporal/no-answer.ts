@@ -67,7 +67,7 @@ export function unreachable(target: TemporalTarget, cause?: unknown, how = ''): 
 }
 
 /** Returns the error for a server that asks for TLS, if the client has no settings for that. */
-export function needsCredentials({ address, origin }: TemporalTarget, cause: unknown): TemporalUnreachableError {
+export function needsCredentials({ address, origin }: TemporalTarget): TemporalUnreachableError {
   const ofOthers = [
     'if it is a closed installation, ask its owner for the file of `slipway user add`, and name it in TEMPORAL_CONFIG_FILE',
     'otherwise set TEMPORAL_TLS (docs/production.md)',
@@ -76,7 +76,6 @@ export function needsCredentials({ address, origin }: TemporalTarget, cause: unk
     what: `Temporal at ${address} asks for TLS, and this command has no credentials for it`,
     unchanged: 'clusters keep running; nothing was sent',
     next: origin === 'local' ? ['slipway up   (issues new ones)'] : ofOthers,
-    cause,
   });
 }
 

@@ -1,7 +1,7 @@
 import type { Connection, WorkflowClient, WorkflowClientInterceptor } from '@temporalio/client';
 import { payloadConverter } from '../../api/encrypted-payloads.ts';
 import { silentReporter, type Reporter } from '../reporter.ts';
-import { tryConnection, untilAnswered, TlsNeededError, unlessItNeedsTls } from './listening.ts';
+import { tryConnection, untilAnswered, asksForTls } from './listening.ts';
 import { unreachable, needsCredentials } from './no-answer.ts';
 import { loadPayloadKeys } from './payload-keys.ts';
 import { hostOf, isThisHost } from './proxies.ts';
@@ -39,6 +39,7 @@ export async function openSession(
   // Imports Temporal's client lazily, because it is large and commands that send nothing do not need it.
   const { Connection, WorkflowClient } = await import('@temporalio/client');
   const { retryInterceptor } = await import('./retries.ts');
+  if (isDirect && !target.connection.tls && (target.isClosed ?? (await asksForTls(target.address)))) throw needsCredentials(target);
   const connection = Connection.lazy({
     ...target.connection,
     interceptors: [retryInterceptor],
@@ -47,12 +48,9 @@ export async function openSession(
     ...(isThisHost(hostOf(target.address)) ? { channelArgs: { 'grpc.enable_http_proxy': 0 } } : {}),
   });
   try {
-    const connecting = connection.ensureConnected();
-    const connected = isDirect && !target.connection.tls ? unlessItNeedsTls(target.address, connecting) : connecting;
-    await (isDirect ? untilAnswered(target.address, connected, reporter) : connected);
+    await (isDirect ? untilAnswered(target.address, connection.ensureConnected(), reporter) : connection.ensureConnected());
   } catch (cause) {
     await connection.close();
-    if (cause instanceof TlsNeededError) throw needsCredentials(target, cause);
     const refused = await explainRefusal(cause);
     if (refused !== undefined) throw refused;
     const isBusy = isDirect && performance.now() - startedAt >= patienceMs && (await tryConnection(target.address)) === undefined;

@@ -14,6 +14,8 @@ export type TemporalTarget = {
    * - worker: `slipway up` started only a worker, which uses this server
    */
   readonly origin: 'environment' | 'local' | 'worker';
+  /** Known only for a local server. */
+  readonly isClosed?: boolean;
   readonly connection: ClientConnectConfig['connectionOptions'];
 };
 
@@ -34,7 +36,13 @@ export function resolveTarget(env: NodeJS.ProcessEnv = process.env): TemporalTar
   const server = readRecord(home, 'temporal');
   if (server !== undefined && isRunning(server)) {
     const { address } = server;
-    return { address, namespace, origin: 'local', connection: { ...loadConfig(address).connectionOptions, address } };
+    return {
+      address,
+      namespace,
+      origin: 'local',
+      isClosed: server.isClosed === true,
+      connection: { ...loadConfig(address).connectionOptions, address },
+    };
   }
   const worker = readRecord(home, 'worker');
   if (worker === undefined || worker.address === server?.address) throw installationDown(home.root, server?.address);

@@ -118,7 +118,9 @@ export type BackupSecrets = {
     readonly etcdCa: KeyPair;
     readonly serviceAccount: { readonly privateKeyPem: string; readonly publicKeyPem: string };
   };
-  /** The cluster's SSH key pair in OpenSSH format. */
+  /** Undefined: the cluster's keys were never rotated. */
+  readonly keyRing?: KeyRing;
+  /** The cluster's first SSH key pair in OpenSSH format. */
   readonly ssh: { readonly privateKey: string; readonly publicKey: string };
   /** SSH host keys in OpenSSH format, by the Machine's UID. They identify Machines that still run. */
   readonly hostKeys: Readonly<Record<string, { readonly privateKey: string; readonly publicKey: string }>>;
@@ -153,3 +155,16 @@ export type BackupPool = Pick<PoolUse, 'prepared'> & {
 export type BackupOrder = { readonly order: Order; readonly entry?: HostEntry & { readonly privateKey: string } };
 
 type KeyPair = { readonly certificatePem: string; readonly privateKeyPem: string };
+
+export type ClusterKeys = BackupSecrets['pki'] & Pick<BackupSecrets, 'ssh'>;
+
+/** The keys of a cluster from its first rotation on. They are one value, so that a phase changes them all or not at all. */
+export type KeyRing = {
+  /** In epoch milliseconds. Of two rings, the later one counts. */
+  readonly changedAt: number;
+  readonly settled: ClusterKeys;
+  /** The keys after the rotation that is under way. `crossCertificatePem` is the new authority, signed by the old one. */
+  readonly next?: { readonly keys: ClusterKeys; readonly crossCertificatePem: string; readonly isInUse: boolean };
+  /** Public SSH keys that Machines must no longer accept. */
+  readonly retiredSsh: readonly string[];
+};

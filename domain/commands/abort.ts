@@ -16,6 +16,7 @@ import { isOlder } from '../version/oldest-version.ts';
 import { accept, operationFor, refuse, type Decision, type Refusal } from './command.ts';
 import { continueOperation, withDecision } from './continue-operation.ts';
 import { isFieldOf } from './merge-apply.ts';
+import { checkRotations } from '../rollout/rotate-keys.ts';
 
 /**
  * Aborts a Blocked or Cancelled operation: restores the earlier specification of the control plane or MachineDeployments that it changed.
@@ -80,6 +81,8 @@ function refuseAbort({ identity, recovery }: ClusterState, operation: Operation,
 
 /** Returns why an abort cannot take the control plane back to the Kubernetes version in `desired`. Empty if it can. */
 function whyTooLate(state: ClusterState, desired: DesiredCluster): readonly string[] {
+  const ofKeys = checkRotations(state, desired);
+  if (ofKeys !== undefined) return [ofKeys];
   const inPlace = noWayBackInPlace(state, desired);
   const isUpgrade = isOlder(state.desired.controlPlane.version, desired.controlPlane.version);
   return inPlace.length === 0 && !isUpgrade ? noWayBack(state, desired) : inPlace;

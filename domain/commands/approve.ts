@@ -1,5 +1,5 @@
-import { APPROVE_BEFORE_ANNOTATION, approvalGates, type ApprovalGate } from '../../api/approval-gates.ts';
-import { waitingAt } from '../holds/by-person.ts';
+import { APPROVE_BEFORE_ANNOTATION, type ApprovalGate } from '../../api/approval-gates.ts';
+import { waitingAt, gatesOf } from '../holds/by-person.ts';
 import { recordRolloutControl, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -13,7 +13,7 @@ export function approve(state: ClusterState, request: ApproveRequest, now: numbe
   const { gate, actor, reason } = request;
   const cluster = `cluster ${state.identity.name}`;
   if (reason.trim() === '') return refuse('Invalid', 'an approval needs a reason for the history');
-  const asked = approvalGates(state.desired.metadata);
+  const asked = gatesOf(state);
   if (!asked.includes(gate)) {
     const gates = asked.length === 0 ? 'none' : asked.join(', ');
     return refuse('Conflict', `${cluster} has no approval gate "${gate}": its annotation ${APPROVE_BEFORE_ANNOTATION} names ${gates}`);

@@ -147,6 +147,7 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
     ...(mayBeginAnew(state, desired)
       ? withNewSettings(state, desired)
       : { machines: rememberParts(state.machines, state.desired, desired), published }),
+    ...(desired.rotateKeys && { keys: state.keys ?? { rotated: {} } }),
     desired,
     addonsReady: state.addonsReady && addonsHash(desired) === addonsHash(state.desired),
     revision: state.revision + 1,

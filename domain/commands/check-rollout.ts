@@ -11,6 +11,7 @@ import { refuse, type Refusal } from './command.ts';
 import { checkEncryption } from './settle-safeguards.ts';
 import { checkNetworkCharts } from '../helm/keep-network.ts';
 import { checkMove } from '../rollout/endpoint-move.ts';
+import { checkRotations } from '../rollout/rotate-keys.ts';
 
 /** Refuses to replace Machines if the cluster is not created yet or is being deleted. */
 export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {
@@ -29,11 +30,16 @@ export function mayReach(state: ClusterState, changes: readonly DesiredChange[],
   if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
   const against = noWayBackInPlace(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
-  const unsafe = checkEncryption(desired, state) ?? checkStorage(state, desired) ?? checkMove(state, desired);
+  const unsafe =
+    checkEncryption(desired, state) ?? checkStorage(state, desired) ?? checkMove(state, desired) ?? checkRotations(state, desired);
   if (unsafe !== undefined) return refuse('ChangeNotSupported', unsafe);
   const owner = ownerOfControlPlane(desired);
   const why = whyIrreplaceable(desired, owner);
   const fields = changes.filter((change) => change.effect === 'rollout' && touches(change, owner)).map(({ field }) => field);
+  // kubeadm would write a controller manager that cannot sign with two authorities.
+  if (fields.length > 0 && state.keys?.rotation !== undefined) {
+    return refuse('Conflict', `${fields.join(', ')} cannot change while keys are rotated. Finish or abort the rotation first`);
+  }
   if (why === undefined || fields.length === 0) return undefined;
   const obstacle = findObstacle(withDesired(state, desired), owner);
   return obstacle === undefined

@@ -5,6 +5,7 @@ import { rewriteCommand } from '../kubeadm/storage-arguments.ts';
 import { templateHash } from '../rollout/machine-template.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
+import { seedOf, KEYS_PER_SEED, countRotations } from '../../api/rotate-keys.ts';
 
 /**
  * Safeguards that belong to the template of a worker Machine. They include networkPolicies, because the Machine needs the container
@@ -24,11 +25,17 @@ export function settleSafeguards({ firewall: asked, ...manifest }: DesiredCluste
       ? name !== 'secretsEncryption' || !hasOwnEncryption(controlPlane)
       : current.controlPlane.safeguards?.[name] === true;
   const on = SAFEGUARD_NAMES.filter((name) => chosen[name] ?? usual(name));
-  const secretsKey = chosenKey ?? (on.includes('secretsEncryption') ? (current?.controlPlane.secretsKey ?? 1) : undefined);
+  const rotateKeys = { ...current?.rotateKeys, ...manifest.rotateKeys };
+  const before = current?.controlPlane.secretsKey;
+  const number = chosenKey ?? (on.includes('secretsEncryption') ? (before ?? 1) : undefined);
+  // No manifest goes back to a seed that has been replaced.
+  const seed = Math.max(seedOf(before ?? 0), seedOf(number ?? 0), countRotations(rotateKeys, 'secrets'));
+  const secretsKey = number && (number % KEYS_PER_SEED) + seed * KEYS_PER_SEED;
   const firewall = asked ?? (current === undefined ? {} : current.firewall);
   return {
     ...manifest,
     ...(firewall !== undefined && firewall.isOff !== true && controlPlane.infrastructure.ssh !== undefined && { firewall }),
+    ...withoutEmpty({ rotateKeys }),
     controlPlane: { ...controlPlane, ...switchedOn(on), ...withoutEmpty({ secretsKey }) },
     machineDeployments: manifest.machineDeployments.map(({ safeguards: _before, ...deployment }) => ({
       ...deployment,

@@ -5,10 +5,11 @@ import { type Wait, causeOf } from '../state/wait.ts';
 import { automatic, isUnfinished } from '../state/operation.ts';
 import { cancelOf } from '../state/operations-of.ts';
 import { defined } from '../../api/defined.ts';
-import { describeOwner } from '../state/owner.ts';
+import { describeOwner, ownerOfControlPlane } from '../state/owner.ts';
 import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
 import { pauseOf, pauseReasons, describePause, pauseThatHolds } from '../state/pause-cluster.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
+import { endsOldKeys, nextRotation } from '../rollout/rotate-keys.ts';
 
 /** No notice is sent, because a person has paused the cluster on purpose. */
 export const clusterPause: HoldRule = {
@@ -24,7 +25,8 @@ export const clusterPause: HoldRule = {
 };
 
 export const approvalGate: HoldRule = {
-  wait(state, { owner, beginsMachine = false, isPastCanary = false }) {
+  wait(state, { purpose, owner, beginsMachine = false, isPastCanary = false }) {
+    if (purpose === 'keys') return gateOfKeys(state);
     const name = owner?.role === 'control-plane' ? 'control-plane' : 'after-canary';
     const isReached = () => (name === 'control-plane' ? beginsMachine || outdatedControlPlanes(state).size > 0 : isPastCanary);
     if (owner === undefined || !needsApproval(state, name) || !isReached()) return undefined;
@@ -35,17 +37,48 @@ export const approvalGate: HoldRule = {
       const name = causeOf(wait, 'gate')?.gate;
       if (name === undefined || !needsApproval(state, name)) return undefined;
       const next = [`slipway approve cluster/${state.identity.name} --gate ${name} --reason TEXT`];
-      return { reasons: [`it needs a person's approval: ${name}`], person: true, next, tellAt: wait.since };
+      const dependents = name === 'old-keys' ? listDependents(state) : [];
+      return { reasons: [`it needs a person's approval: ${name}`, ...dependents], person: true, next, tellAt: wait.since };
     }),
   predict(state, { steps }) {
-    const ahead = steps.some(({ from }) => from !== undefined) ? APPROVAL_GATES.filter((name) => needsApproval(state, name)) : [];
+    const isReached = (name: ApprovalGate): boolean =>
+      steps.some(({ kind, from }) => (kind === 'RotateKeys' ? name !== 'after-canary' : from !== undefined && name !== 'old-keys'));
+    const ahead = APPROVAL_GATES.filter((name) => isReached(name) && needsApproval(state, name));
     return { gates: ahead.map((name) => `${name} ${describeGate(state, name)}`) };
   },
 };
 
-/** True if the Cluster lists this approval gate and no user has approved it for the current rollout. */
-export function needsApproval({ desired, rollouts }: ClusterState, gate: ApprovalGate): boolean {
-  if (!approvalGates(desired.metadata).includes(gate)) return false;
+/** A rotation begins after the gate of the control plane, and ends after a gate of its own. */
+function gateOfKeys(state: ClusterState): Wait | undefined {
+  const gate = state.keys?.rotation === undefined ? 'control-plane' : endsOldKeys(nextRotation(state)) && 'old-keys';
+  if (gate === false || !needsApproval(state, gate)) return undefined;
+  const wait = waitOf(ownerOfControlPlane(state.desired), { type: 'gate', gate }, describeGate(state, gate));
+  return { ...wait, reasons: [...wait.reasons, ...(gate === 'old-keys' ? listDependents(state) : [])], person: true };
+}
+
+function listDependents({ keys, breakfix = [] }: ClusterState): readonly string[] {
+  const found = [
+    ...(keys?.rotation?.review?.dependents ?? []),
+    ...breakfix.map(({ machine }) => `Machine ${machine.name}, which is out of service`),
+  ];
+  return found.length === 0 ? ['Slipway has found nothing that needs the old keys'] : found.map((each) => `will stop working: ${each}`);
+}
+
+/** Returns the gates at which this cluster's changes wait. */
+export function gatesOf(state: ClusterState): readonly ApprovalGate[] {
+  const rotation = nextRotation(state);
+  return [
+    ...new Set([
+      ...approvalGates(state.desired.metadata),
+      ...(rotation && !rotation.isBack && !rotation.isFinal ? (['old-keys'] as const) : []),
+    ]),
+  ];
+}
+
+/** True if the cluster has this approval gate and no user has approved it for the current rollout. */
+export function needsApproval(state: ClusterState, gate: ApprovalGate): boolean {
+  const { desired, rollouts } = state;
+  if (!gatesOf(state).includes(gate)) return false;
   const rollout = rolloutId(desired);
   return rollouts?.approvals?.some((approval) => approval.gate === gate && approval.rollout === rollout) !== true;
 }

@@ -14,7 +14,7 @@ import { otherOperation, otherStep, lostQuorum, maintenance, missingHost, failed
 import { blocked } from './blocked.ts';
 
 /** What changes Machines or the cluster: a person's change, or the replacement of a Machine. */
-const changes = ['creation', 'rollout', 'settings', 'image', 'scale', 'replacement'] as const;
+const changes = ['creation', 'rollout', 'settings', 'keys', 'image', 'scale', 'replacement'] as const;
 const allButPowerOn = [...changes, 'restart', 'maintenance', 'deletion'] as const;
 
 /** A Machine that has got its name is made to the end. */
@@ -30,10 +30,10 @@ const noRemoval = (step: WantedStep): boolean => !destroys(step, 'Machine');
  */
 const holds: Readonly<Record<string, Hold>> = {
   'cluster paused': { ...clusterPause, holds: [...changes, 'restart', 'power-on', 'maintenance'] },
-  gate: { ...approvalGate, holds: ['rollout'], lets: newMachine },
-  'rollout paused': { ...rolloutPause, holds: ['rollout', 'image'], lets: newMachine },
-  cancel: { ...cancel, holds: ['rollout', 'settings', 'scale'], lets: harmlessOrScale },
-  window: { ...maintenanceWindow, holds: ['rollout', 'settings', 'image', 'maintenance'], lets: harmless },
+  gate: { ...approvalGate, holds: ['rollout', 'keys'], lets: newMachine },
+  'rollout paused': { ...rolloutPause, holds: ['rollout', 'keys', 'image'], lets: newMachine },
+  cancel: { ...cancel, holds: ['rollout', 'settings', 'keys', 'scale'], lets: harmlessOrScale },
+  window: { ...maintenanceWindow, holds: ['rollout', 'settings', 'keys', 'image', 'maintenance'], lets: harmless },
   'Blocked operation': { ...blocked, holds: changes },
   'lost quorum': { ...lostQuorum, holds: changes },
   'missing host': { ...missingHost, holds: [...changes, 'restart'] },

@@ -11,7 +11,7 @@ import { writeSeconds } from '../../api/validation/durations.ts';
 export const maintenanceWindow: HoldRule = {
   wait(state, { purpose, owner, step, operation, beginsMachine }) {
     if (purpose === 'rollout') return owner && (beginsMachine ? closedWindow : windowWait)(state, owner);
-    return purpose === 'settings' ? step && clusterStepsWait(state) : operation && windowWaitOf(state, operation);
+    return purpose === 'settings' || purpose === 'keys' ? step && clusterStepsWait(state) : operation && windowWaitOf(state, operation);
   },
   // People get a notice only if no window is long enough.
   explain: (state) =>

@@ -1,11 +1,11 @@
 import { lookAtFirewalld } from './firewalld.ts';
 import { machineTools } from './install-script.ts';
-import { clusterKeyPath } from './machine-scripts.ts';
 import { forEachNetwork } from './pod-networks.ts';
 import { namePackageManager } from './system/linux.ts';
 import { isUsrReadOnly } from './system/read-only-usr.ts';
 import { sayImage } from './system/ostree.ts';
 import { firewallFolder } from './firewall-scripts.ts';
+import { clusterKeyPath } from '../kubeadm/paths.ts';
 
 /** Tools that Slipway does not install, because it needs them earlier: to check, prepare and clean a host. */
 export const hostTools = ['ip', 'ss', 'sysctl', 'pgrep', 'awk', 'bash', 'find', 'flock', 'xargs'];

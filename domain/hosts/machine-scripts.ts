@@ -1,11 +1,10 @@
 import { SAFEGUARD_NAMES, type Safeguards } from '../../api/safeguards.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { guardAgainstUpdates, removeUpdateGuards, writeLines } from './system/linux.ts';
+import { clusterKeyPath } from '../kubeadm/paths.ts';
 
 /** Folder in which Slipway stores data on a host: which cluster uses it, and which software was installed. */
 export const hostFolder = '/var/lib/slipway/host';
-/** File with a copy of the line that Slipway added to authorized_keys for the cluster. */
-export const clusterKeyPath = `${hostFolder}/authorized-key`;
 /** File with the ID of the installed software. */
 export const softwarePath = `${hostFolder}/software`;
 /** File with the names of the safeguards that the host's cluster had when it was released, separated by spaces. */
@@ -53,6 +52,20 @@ export function leaveHostScript(user: string, safeguards: Safeguards): string {
 install -d -m 0700 ${hostFolder}
 echo ${quote(SAFEGUARD_NAMES.filter((name) => safeguards[name] === true).join(' '))} >${releasedPath}
 ${revokeClusterKey(user)}`;
+}
+
+/** Lets a key log in for two minutes, and removes the lines of such keys that have expired. Sessions that have begun go on. */
+export function lendKeyScript({ user, publicKey }: { readonly user: string; readonly publicKey: string }): string {
+  return `set -eu
+${withKeysFile(user)}
+exec 9<"$home/.ssh"; flock 9
+now=$(date +%s)
+sed -n 's/.* slipway-until-\\([0-9]*\\)$/\\1/p' "$keys" | while read -r end; do
+  [ "$end" -ge "$now" ] || sed -i --follow-symlinks "/ slipway-until-$end$/d" "$keys"
+done
+end=$((now + 120))
+[ -z "$(tail -c 1 "$keys")" ] || echo >>"$keys"
+printf 'expiry-time="%s" %s slipway-until-%s\\n' "$(date -d "@$end" +%Y%m%d%H%M%S)" ${quote(publicKey.split(' ', 2).join(' '))} "$end" >>"$keys"`;
 }
 
 const withKubectl = `set -eu

@@ -4,6 +4,7 @@ import type { KubeadmOptions } from './kubeadm-options.ts';
 import { kubeadmConfigPath } from './paths.ts';
 import { quote } from './quote.ts';
 import { waitForApiServer } from './wait-for-api-server.ts';
+import { chooseSigner } from './key-scripts.ts';
 
 /**
  * Returns the commands for `kubeadm init`, split into three runs for speed. In a single run the controllers would start with the API server
@@ -28,6 +29,7 @@ export function initCommands(
     ...beforeWrites,
     ...authorizeAdminConf(machine, options),
     run('configure'),
+    chooseSigner,
     ...finalizeKubelet(options),
     ...registerEtcdPod(machine, options),
     ...(skipPhases.includes('wait-control-plane') ? [] : [run('check')]),

@@ -41,3 +41,5 @@ export const encryptionConfigPath = '/etc/kubernetes/pki/encryption.yaml';
 /** The API server's AuthenticationConfiguration. It is in a folder that every API server mounts already. */
 export const authenticationConfigPath = '/etc/kubernetes/pki/authentication.yaml';
 export const auditLogFolder = '/var/log/kubernetes/audit';
+/** File on a host with a copy of the lines that Slipway added to authorized_keys for the cluster. */
+export const clusterKeyPath = '/var/lib/slipway/host/authorized-key';

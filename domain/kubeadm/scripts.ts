@@ -25,6 +25,7 @@ import {
   usersPath,
   writtenFilesPath,
 } from './paths.ts';
+import { chooseSigner } from './key-scripts.ts';
 
 export type BootstrapRole = 'init' | 'join-control-plane' | 'join-worker';
 
@@ -108,6 +109,7 @@ function commands({ stage, machine, options, restore }: StageRequest): readonly 
         // Starts the API server only now that etcd runs. Without etcd it would exit, and the kubelet would restart it
         // only after ten seconds.
         joinOnly('control-plane-prepare/control-plane'),
+        chooseSigner,
         waitForApiServer(machine, options, 'ready'),
         // Restarts the kubelet so that it connects at once. Its retries have backed off while the API server was not running.
         'systemctl restart kubelet',

@@ -48,7 +48,7 @@ const kubeletFiles = ['/var/lib/kubelet/config.yaml', '/var/lib/kubelet/kubeadm-
  * back, because that must depend neither on the API nor on Slipway's worker.
  */
 export function settingsScript(request: SettingsChange): string {
-  const { desired, changed, written, removed } = request;
+  const { changed, written, removed } = request;
   const has = (part: InPlacePart): boolean => changed.includes(part);
   const restarted = restartedFor(changed);
   const pods = restarted.filter((name) => name !== 'kubelet');
@@ -63,30 +63,62 @@ export function settingsScript(request: SettingsChange): string {
     ...certificates.flatMap(filesOfCertificate).map((file) => `/etc/kubernetes/${file}`),
     ...(has('kubelet') ? kubeletFiles : []),
   ];
+  return changeOrRestore(request, {
+    restarted,
+    touched,
+    handsOver: interruptsApi(changed),
+    // A recovery skips the manifest's files if this note says that the Machine has them.
+    notes: changed.some(isPath) ? [`echo changed >${writtenFilesPath}`] : [],
+    files: [
+      ...written.map(putStaged),
+      ...removed.map((path) => `rm -f ${quote(path)}`),
+      ...issueCertificates(certificates, settingsPaths.scratchConfig),
+      ...pods.flatMap(writeManifest),
+    ],
+    whileDown: has('kubelet') ? [`kubeadm init phase kubelet-start --config ${settingsPaths.scratchConfig}`] : [],
+    afterwards: has('control-plane taint') ? setTaint(request) : [],
+  });
+}
+
+export const putStaged = (path: string): string => `put ${quote(`new${path}`)} ${quote(path)}`;
+
+/** A change of files that programs read when they start. Each list but the first two has shell commands. */
+type FileChange = {
+  readonly restarted: readonly (StaticPod | 'kubelet')[];
+  /** Paths of the files to put back after a failure. */
+  readonly touched: readonly string[];
+  /** True if the Machine first gives up the endpoint's address. */
+  readonly handsOver: boolean;
+  readonly notes?: readonly string[];
+  readonly files: readonly string[];
+  readonly whileDown?: readonly string[];
+  readonly afterwards: readonly string[];
+};
+
+/** Returns a script that changes files and restarts programs. It exits with `restoredExitCode` if it had to put the former files back. */
+export function changeOrRestore(on: Pick<SettingsChange, 'desired' | 'machine'>, change: FileChange): string {
+  const { restarted, touched, handsOver, notes = [], files, whileDown = [], afterwards } = change;
+  const pods = restarted.filter((name) => name !== 'kubelet');
   const ifRestarting = (...commands: readonly string[]): readonly string[] => (restarted.length === 0 ? [] : commands);
   return [
     'set -eu',
     `cd ${folder}; exec 9<.; flock 9`,
     fileFunctions,
-    ...ifRestarting(restartFunctions(request, pods), "trap 'systemctl start kubelet' EXIT"),
-    ...(interruptsApi(changed) ? [handOverAddress] : []),
+    ...ifRestarting(restartFunctions(on, pods), "trap 'systemctl start kubelet' EXIT"),
+    ...(handsOver ? [handOverAddress] : []),
     // A kubelet that ran meanwhile could start a Pod with the former settings, which would then pass for the new one.
     ...ifRestarting('systemctl stop kubelet'),
     // Saved files are left only if a power failure has interrupted an earlier run.
     '[ ! -d before ] || { put_back; rm -rf before; }',
     `save ${touched.map(quote).join(' ')}`,
-    // A recovery skips the manifest's files if this note says that the Machine has them.
-    ...(changed.some(isPath) ? [`echo changed >${writtenFilesPath}`] : []),
+    ...notes,
     'set +e; (set -e',
-    ...written.map((path) => `put ${quote(`new${path}`)} ${quote(path)}`),
-    ...removed.map((path) => `rm -f ${quote(path)}`),
-    ...issueCertificates(certificates, settingsPaths.scratchConfig),
-    ...pods.flatMap(writeManifest),
+    ...files,
     ...ifRestarting('end_pods'),
-    ...(has('kubelet') ? [`kubeadm init phase kubelet-start --config ${settingsPaths.scratchConfig}`] : []),
-    ...makePrivate(privatePaths(desired)),
+    ...whileDown,
+    ...makePrivate(privatePaths(on.desired)),
     ...ifRestarting('come_back'),
-    ...(has('control-plane taint') ? setTaint(request) : []),
+    ...afterwards,
     '); status=$?; set -e',
     'if [ "$status" != 0 ]; then',
     'echo "[slipway] Restoring the former settings"',
@@ -133,7 +165,7 @@ function setTaint({ desired, machine: { name } }: SettingsChange): readonly stri
 const starts = 3;
 
 /** `come_back` fails with the words of the first program that does not. A kubelet must last, because it checks some settings late. */
-function restartFunctions({ desired, machine }: SettingsChange, pods: readonly StaticPod[]): string {
+function restartFunctions({ desired, machine }: Pick<SettingsChange, 'desired' | 'machine'>, pods: readonly StaticPod[]): string {
   const waitSeconds = longestWaitSeconds(desired, machine) ?? defaultWaitSeconds;
   return `node=${quote(machine.name)} pods='${pods.join(' ')}'
 ${findProcesses}

@@ -122,7 +122,12 @@ function expiryNotices(state: ClusterState): readonly Notice[] {
   const ends = certificates.filter(({ kind }) => kind === 'authority' || !isUnderWay(state, 'renew'));
   if (ends.length === 0) return [];
   const next = ends.some(({ kind }) => kind === 'machine') ? [`slipway certs renew cluster/${identity.name}   (renews them in place)`] : [];
-  return [{ kind: 'CertificatesExpire', subject: desired.controlPlane.name, since, reasons: ends.map(describeEnd), next }];
+  const rotate = ends.some(({ kind }) => kind === 'authority')
+    ? ['slipway apply -f FILE   (with a higher rotateKeys.all in its ClusterSafeguards: docs/leaks.md)']
+    : [];
+  return [
+    { kind: 'CertificatesExpire', subject: desired.controlPlane.name, since, reasons: ends.map(describeEnd), next: [...next, ...rotate] },
+  ];
 }
 
 function spaceNotices(state: ClusterState): readonly Notice[] {

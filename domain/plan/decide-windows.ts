@@ -78,7 +78,7 @@ function nextClusterSteps(state: ClusterState, ahead: readonly PlannedStep[] | u
   const kinds = (
     ahead ??
     planLanes(state, operationOfOwner(state, owner) ?? operation).flatMap(({ start }) =>
-      start.filter(({ purpose }) => purpose === 'settings'),
+      start.filter(({ purpose }) => purpose === 'settings' || purpose === 'keys'),
     )
   )
     .filter((step) => disturbsCluster(step) && !begun.some((other) => isSameWork(step, other)))

@@ -23,6 +23,7 @@ import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
 import { endpointFirst, planEndpoint, waitForEndpoint } from './plan-endpoint.ts';
 import { bringUp } from './new-machines.ts';
+import { planRotation } from './plan-rotation.ts';
 
 /**
  * A part of the cluster lifecycle, such as creating Machines or installing add-ons. `after` is its precondition. `plan` returns the steps
@@ -163,6 +164,7 @@ function updateRunningCluster(state: ClusterState, operation: Operation): readon
     startAll([...planUncordons(state), ...(addons === undefined ? [] : [addons])]),
     { ...planInPlace(state, operation), owner: ownerOfControlPlane(state.desired) },
     { ...planLogin(state, operation), owner: ownerOfControlPlane(state.desired) },
+    { ...planRotation(state, operation), owner: ownerOfControlPlane(state.desired) },
   ];
 }
 

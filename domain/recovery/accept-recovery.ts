@@ -17,6 +17,7 @@ import { type RecoveryLayout, isNewNode } from './decide-recovery.ts';
 import { type Restorable, restoredSpecification } from './restorable.ts';
 import { webhooksNote } from './webhooks/put-back.ts';
 import { rememberParts } from '../rollout/template-parts.ts';
+import { keysAfterRestore } from '../rollout/rotate-keys.ts';
 
 type ChangeRequest = { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };
 
@@ -48,9 +49,13 @@ export function acceptRecovery(
     ...kept,
     ...defined({ overrides: restorable.overrides }),
     desired,
+    ...(state.keys && { keys: keysAfterRestore(state.keys) }),
     revision: state.revision + 1,
     infrastructureReady: state.infrastructureReady && layout.isEndpointDown !== true,
-    published: { ...wantedPublished(desired, { version: kubernetesVersion }), ...defined({ egress, firewall, detector }) },
+    published: {
+      ...wantedPublished(desired, { version: kubernetesVersion }),
+      ...defined({ egress, firewall, detector, secretsKey: restorable.desired.controlPlane.secretsKey?.toString() }),
+    },
     // The backup's etcd snapshot already contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,
     machines: rememberParts(state.machines, state.desired, desired).map((machine) => changed.get(machine.name) ?? machine),

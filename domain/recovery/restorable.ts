@@ -6,6 +6,7 @@ import { type Machine, joinedControlPlanes } from '../state/machine.ts';
 import type { Recovery } from '../state/recovery.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { isReachedAtMachine } from '../../api/own-endpoint.ts';
+import { seedOf } from '../../api/rotate-keys.ts';
 
 /** The metadata of a backup and the cluster specification stored in it, from which a recovery starts. */
 export type Restorable = Recovery['backup'] & {
@@ -30,10 +31,18 @@ export function atVersions(desired: DesiredCluster, version: string): DesiredClu
   return { ...desired, controlPlane: { ...desired.controlPlane, version }, machineDeployments };
 }
 
-/** Returns the specification of a cluster that is recovered under its own name. It keeps its endpoint, which its kubelets and users have. */
-export function restoredSpecification({ endpoint }: DesiredCluster, backup: Restorable): DesiredCluster {
-  const { endpoint: _former, ...rest } = atVersions(backup.desired, backup.kubernetesVersion);
-  const desired = { ...rest, ...defined({ endpoint }) };
+/** Returns the specification of a cluster that is recovered under its own name. It keeps its endpoint and its rotated keys. */
+export function restoredSpecification(
+  { endpoint, rotateKeys, controlPlane: { secretsKey = 0 } }: DesiredCluster,
+  backup: Restorable,
+): DesiredCluster {
+  const { endpoint: _former, controlPlane, ...rest } = atVersions(backup.desired, backup.kubernetesVersion);
+  const hasNewSeed = controlPlane.secretsKey !== undefined && seedOf(secretsKey) > seedOf(controlPlane.secretsKey);
+  const desired = {
+    ...rest,
+    ...defined({ endpoint, rotateKeys }),
+    controlPlane: hasNewSeed ? { ...controlPlane, secretsKey } : controlPlane,
+  };
   return isReachedAtMachine(desired) ? { ...desired, controlPlane: { ...desired.controlPlane, replicas: 1 } } : desired;
 }
 

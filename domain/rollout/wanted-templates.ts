@@ -7,6 +7,7 @@ import { isOlder, oldestVersion } from '../version/oldest-version.ts';
 import { canonicalHash } from './canonical-hash.ts';
 import { controlPlaneTemplate, olderEtcdTemplate, workerTemplate, type MachineTemplate } from './machine-template.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { KEY_NAMES, countRotations } from '../../api/rotate-keys.ts';
 
 export type WantedTemplates = {
   readonly controlPlane: MachineTemplate;
@@ -58,7 +59,7 @@ export function oldestServing(machines: readonly Machine[]): string | undefined 
 }
 
 /** Returns the ID of a rollout: a hash of all desired templates and rollout.after dates. An approval is valid for one such ID. */
-export function rolloutId({ controlPlane, machineDeployments }: DesiredCluster): string {
+export function rolloutId({ controlPlane, machineDeployments, rotateKeys }: DesiredCluster): string {
   const workers = machineDeployments.map((deployment) => [
     deployment.name,
     { hash: workerTemplate(deployment, deployment.version).hash, after: deployment.rollout?.after },
@@ -67,5 +68,6 @@ export function rolloutId({ controlPlane, machineDeployments }: DesiredCluster):
     controlPlaneTemplate(controlPlane, controlPlane.version).hash,
     controlPlane.rollout?.after,
     Object.fromEntries(workers),
+    ...(rotateKeys === undefined ? [] : KEY_NAMES.map((name) => countRotations(rotateKeys, name))),
   ]);
 }

@@ -19,6 +19,7 @@ import type { Failure } from './failure.ts';
 import type { CommandedSchedule, PatchSchedule } from './schedules.ts';
 import type { DatedWait, WindowWait } from './wait.ts';
 import { hasRank, hasStage } from './operation-kinds.ts';
+import type { KeyState } from './key-rotation.ts';
 
 /** Cluster API's Cluster phases. Failed: the creation of the cluster was given up. */
 export type ClusterPhase = 'Pending' | 'Provisioning' | 'Provisioned' | 'Deleting' | 'Failed';
@@ -50,6 +51,8 @@ export type ClusterState = {
   readonly previousSettings?: Pick<ClusterState, 'overrides' | 'backupSchedule'>;
   /** Hashes of the configuration and add-ons that Slipway last wrote into the cluster. Undefined: unchanged since its creation. */
   readonly published?: Published;
+  /** Undefined: no manifest has had `rotateKeys`. */
+  readonly keys?: KeyState;
   /** Helm releases that Slipway has installed or begun to install, in that order. Undefined: none. */
   readonly helmReleases?: readonly InstalledRelease[];
   readonly recovery?: Recovery;

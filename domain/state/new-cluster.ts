@@ -1,6 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { ClusterPlacement } from './identity.ts';
+import { KEY_NAMES, countRotations } from '../../api/rotate-keys.ts';
 
 type NewCluster = { readonly placement: ClusterPlacement; readonly desired: DesiredCluster; readonly now: number };
 
@@ -12,6 +13,10 @@ export function newCluster({ placement, desired, now }: NewCluster): ClusterStat
     createdAt: now,
     revision: 1,
     desired: withoutMarks(desired),
+    // The first keys of a cluster have the manifest's numbers.
+    ...(desired.rotateKeys && {
+      keys: { rotated: Object.fromEntries(KEY_NAMES.map((name) => [name, countRotations(desired.rotateKeys, name)])) },
+    }),
     phase: 'Provisioning',
     infrastructureReady: false,
     addonsReady: false,

@@ -16,6 +16,7 @@ type OnControlPlane =
   | 'certificates of Kubernetes'
   | 'defragment'
   | 'login'
+  | 'keys'
   | 'proxy and registries'
   | 'former data';
 
@@ -110,6 +111,11 @@ type OfCluster =
   | 'proxy'
   | 'proxy and registries'
   | 'firewall'
+  | 'keys in the store'
+  | 'keys on workers'
+  | 'keys in ConfigMaps'
+  | 'new tokens in Pods'
+  | 'users of the old keys'
   | 'let API servers decrypt with the new key'
   | 'let API servers encrypt with the new key'
   | 'Secrets rewritten'

@@ -8,10 +8,11 @@ import type { Wait } from './wait.ts';
 
 /** Why a step is wanted. The table in `domain/holds/holds.ts` says what holds each purpose back. */
 export type Purpose =
-  // A person's change: a new or recovered cluster, other templates, other settings of the cluster, images of hosts, replicas, or its end.
+  // A person's change: a new or recovered cluster, other templates, other settings or keys, images of hosts, replicas, or its end.
   | 'creation'
   | 'rollout'
   | 'settings'
+  | 'keys'
   | 'image'
   | 'scale'
   | 'deletion'

@@ -9,6 +9,7 @@ export type Standing = Pick<
   ClusterState,
   | 'overrides'
   | 'published'
+  | 'keys'
   | 'rollouts'
   | 'paused'
   | 'backupSchedule'
@@ -25,10 +26,10 @@ export type Standing = Pick<
  * Users' settings, such as pauses and schedules, that are restored when a cluster is recovered into an empty store. Alerts and remediations
  * are left out, because unhealthy Machines are detected again.
  */
-export type UserSettings = Pick<Standing, 'overrides' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule'>;
+export type UserSettings = Pick<Standing, 'overrides' | 'keys' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule'>;
 
-export function userSettingsOf({ overrides, rollouts, paused, backupSchedule, patchSchedule }: Standing): UserSettings {
-  return defined({ overrides, rollouts, paused, backupSchedule, patchSchedule });
+export function userSettingsOf({ overrides, keys, rollouts, paused, backupSchedule, patchSchedule }: Standing): UserSettings {
+  return defined({ overrides, keys, rollouts, paused, backupSchedule, patchSchedule });
 }
 
 export function standingOf(state: ClusterState): Standing {

@@ -31,6 +31,7 @@ export type StepKind =
   | 'ConfigureEgress'
   | 'ConfigureFirewall'
   | 'ConfigureLogin'
+  | 'RotateKeys'
   | 'RotateSecretsKey'
   | 'RemoveMachine'
   | 'UncordonNode'

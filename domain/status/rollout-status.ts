@@ -13,6 +13,7 @@ import { describePause } from '../state/pause-cluster.ts';
 import { listImageUpdates } from '../rollout/host-images.ts';
 import { replacedPools } from '../plan/hand-over.ts';
 import { findHolds } from '../holds/holds.ts';
+import { nextRotation } from '../rollout/rotate-keys.ts';
 
 /** Progress of one owner's rollout. */
 export type OwnerRollout = {
@@ -123,6 +124,7 @@ function unpublished(state: ClusterState): readonly string[] {
     ...(detector === wanted.detector ? [] : ['node-problem-detector is not updated yet']),
     ...(egress === (wanted.egress ?? noEgress) ? [] : ['the proxy and the registries are not updated yet']),
     ...(firewall === (wanted.firewall ?? noFirewall) ? [] : ['the firewall is not updated yet']),
+    ...(nextRotation(state) === undefined ? [] : ['the keys are not rotated yet']),
     ...(isLoginOutdated(state) ? ['the login by OIDC is not updated yet'] : []),
   ];
 }

@@ -1,5 +1,7 @@
 import { recordChanging, recordPublished, recordChangingFirewall } from '../rollout/published.ts';
 import { defineStep, noInput } from './define-step.ts';
+import { nextRotation, phaseId, recordPhaseStarted, recordPhaseDone } from '../rollout/rotate-keys.ts';
+import { isStaying } from '../state/machine.ts';
 
 /** Steps that bring settings of the manifest into a running cluster. */
 
@@ -134,4 +136,27 @@ export const rotateSecretsKeyStep = defineStep({
   input: noInput,
   record: { done: recordPublished('secretsKey') },
   isObsolete: () => false,
+});
+
+/** One phase of a rotation. It gives way to the removal of a Machine, whose host may never answer again. */
+export const rotateKeysStep = defineStep({
+  id: 'keys',
+  workflow: 'rotateKeys',
+  shown: { mark: '~', plan: 'rotate keys; control planes restart one at a time', progress: 'rotate keys', history: 'rotate' },
+  onMachine: 'nothing',
+  disturbs: 'API',
+  destroys: 'nothing',
+  skippable: ['backup'],
+  inPlan: 'listed',
+  takes: { minutes: 10 },
+  sees: 'all Machines',
+  input(state) {
+    const rotation = nextRotation(state);
+    return rotation && { rotation };
+  },
+  record: { started: recordPhaseStarted, done: recordPhaseDone },
+  isObsolete: (state, { brings }) => {
+    const rotation = nextRotation(state);
+    return rotation === undefined || phaseId(rotation) !== brings || !state.machines.every(isStaying);
+  },
 });

@@ -30,6 +30,7 @@ import {
   updateNodesStep,
   uploadConfigStep,
   configureFirewallStep,
+  rotateKeysStep,
 } from './settings-steps.ts';
 import { putWebhooksBackStep } from './webhook-steps.ts';
 import { closeEndpointsStep, moveClientsStep, openEndpointStep } from './endpoint-steps.ts';
@@ -57,6 +58,7 @@ const definitions = {
   ConfigureEgress: configureEgressStep,
   ConfigureFirewall: configureFirewallStep,
   ConfigureLogin: configureLoginStep,
+  RotateKeys: rotateKeysStep,
   RotateSecretsKey: rotateSecretsKeyStep,
   InstallAddons: installAddonsStep,
   AwaitResourceSets: awaitResourceSetsStep,

@@ -107,7 +107,7 @@ test("the link opens the Web UI, and a foreign page in the owner's browser can n
     .first()
     .click();
   await page().getByRole('tab', { name: 'Call Stack' }).click();
-  await page().getByText('keepCluster').first().waitFor();
+  await page().getByText('untilChanged').first().waitFor();
 
   const received: string[] = [];
   const foreign = createServer((request, response) => response.end(String(received.push(JSON.stringify(request.headers)))));
@@ -166,8 +166,7 @@ test('the installation stays closed if its server is killed or its credentials a
   expect(JSON.parse(await installed().succeed(['status', '-o', 'json']))).toMatchObject({ healthy: true, closed: true });
 });
 
-test('an installation is opened and closed again with its histories and its worker, and warns while it is open', async () => {
-  const { pid } = requireProcess(installed().home, 'worker');
+test('an installation is opened and closed again with its histories, and warns while it is open', async () => {
   const warning = /this installation is open: .*slipway up --close/;
   for (const args of [
     ['up', '--open'],
@@ -184,5 +183,4 @@ test('an installation is opened and closed again with its histories and its work
     histories.match(/cluster\S+/g),
   );
   await installed().succeed(['scale', `md/${cluster}-md-0`, '--replicas', '1', '--yes']);
-  expect(requireProcess(installed().home, 'worker').pid).toBe(pid);
 });

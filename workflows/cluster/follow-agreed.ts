@@ -1,7 +1,7 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import { blockOperation, withOperation } from '../../domain/state/update-state.ts';
-import { currentOperation } from '../../domain/state/cluster-state.ts';
+import { currentOperation, isInitialized } from '../../domain/state/cluster-state.ts';
 import type { PlanFacts } from '../../domain/holds/facts.ts';
 import { joinPlans, type ClusterStepPlan } from '../../domain/plan/plan-steps.ts';
 import { projectSteps } from '../../domain/plan/project-steps.ts';
@@ -68,6 +68,8 @@ const go: Checked = { action: 'go', reasons: [] };
 async function checkAtStart(inbox: ClusterInbox, id: string, seen: PlanFacts | undefined): Promise<Checked> {
   const { allocation, operations } = inbox.current();
   if (uncheckedPlan(currentOperation({ operations }, id)) === undefined || allocation === undefined) return go;
+  // A cluster whose create has failed before its API server ran has nothing to read.
+  if (!isInitialized(inbox.current())) return go;
   const facts = seen ?? (await observePlanFacts(factsRequest(inbox.current(), allocation)));
   const { checks: _checks, isPreview: _isPreview, ...observed } = facts;
   const unknown = Object.values(observed).flatMap((fact) => (fact.known ? [] : [fact.reason]));

@@ -4,6 +4,7 @@ import { SAFEGUARD_NAMES, type SafeguardName } from '../../../api/safeguards.ts'
 import { guardApiServer } from '../../kubeadm/api-server-safeguards.ts';
 import { partOf } from './endpoint.ts';
 import { examined, type KubeadmHost } from './facts.ts';
+import { seedOf, KEYS_PER_SEED } from '../../../api/rotate-keys.ts';
 
 type Recognized = {
   /** Fields for the ClusterSafeguards. Empty if the cluster has none. */
@@ -40,7 +41,8 @@ export function recognizeSafeguards(configuration: Fields, hosts: readonly Kubea
   return {
     safeguards: {
       ...Object.fromEntries(names.map((name) => [name, true])),
-      ...(names.includes('secretsEncryption') && { secretsKey: first.secretsKey }),
+      ...(names.includes('secretsEncryption') && { secretsKey: first.secretsKey % KEYS_PER_SEED }),
+      ...(seedOf(first.secretsKey) > 0 && { rotateKeys: { secrets: seedOf(first.secretsKey) } }),
     },
     configuration: { ...configuration, apiServer: { ...apiServer, extraArgs, extraVolumes } },
   };

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { createClusterSecrets, type ClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
+import { createSecretBox, type SecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import type { Store } from '../../../activities/seams/store.ts';
 import type { Installation } from './installation.ts';
@@ -9,11 +9,11 @@ import type { Installation } from './installation.ts';
 /** Opens the installation's store while its worker runs, with the key for its secrets. */
 export async function openInstallationStore(
   installation: Installation,
-): Promise<{ readonly store: Store; readonly secrets: ClusterSecrets }> {
+): Promise<{ readonly store: Store; readonly box: SecretBox; readonly secrets: ClusterSecrets }> {
   const { home } = installation;
   const store = await openFileStore(home.store);
   const box = createSecretBox(await loadStoreKey(join(home.root, 'keys', 'store.json')));
-  return { store, secrets: createClusterSecrets({ store, box }) };
+  return { store, box, secrets: createClusterSecrets({ store, box }) };
 }
 
 /** Returns the keys of secrets, ports and subnets that a deleted cluster must not leave in the store. */

@@ -67,13 +67,13 @@ test('what a worker has joined with is good only for its own Node', async () => 
 
 test("flannel's token on a worker changes only that Node, and not its labels", async () => {
   const token = 'cat /proc/$(pgrep -x flanneld)/root/var/run/secrets/kubernetes.io/serviceaccount/token';
-  const asFlannel = `kubectl --server https://${endpoint}:6443 --certificate-authority /etc/kubernetes/pki/ca.crt --token "$(${token})"`;
+  const asFlannel = `curl -sS --cacert /etc/kubernetes/pki/ca.crt -H "Authorization: Bearer $(${token})" -X PATCH -H 'Content-Type: application/strategic-merge-patch+json'`;
   const patch = (node: string, change: object) =>
-    on(1, `${asFlannel} patch node ${node} --subresource status -p '${JSON.stringify(change)}'`);
+    on(1, `${asFlannel} -d '${JSON.stringify(change)}' https://${endpoint}:6443/api/v1/nodes/${node}/status`);
   const sick = { status: { conditions: [{ type: 'FrequentKubeletRestart', status: 'True' }] } };
   expect(await patch(controlPlane, sick)).toContain('only the Node on which it runs');
   expect(await patch(worker, { metadata: { labels: { 'node-role.kubernetes.io/control-plane': '' } } })).toContain("a Node's labels");
-  expect(await patch(worker, { metadata: { annotations: { 'flannel.alpha.coreos.com/test': 'yes' } } })).toContain('patched');
+  expect(await patch(worker, { metadata: { annotations: { 'flannel.alpha.coreos.com/test': 'yes' } } })).toContain('"kind": "Node"');
 });
 
 test('a worker gets no serving certificate for the endpoint or another host, although its host reports their address', async () => {

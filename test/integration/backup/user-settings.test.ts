@@ -22,7 +22,12 @@ const recordWith = (standing: ClusterRecord['standing'], machines: ClusterRecord
 
 const secrets: Parameters<typeof collectContents>[0]['secrets'] = {
   loadPki: async () => sampleSecrets.pki,
-  loadSshKey: async () => ({ ...sampleSecrets.ssh }),
+  loadKeyRing: async () => ({
+    changedAt: 0,
+    settled: { ...(await secrets.loadPki('')), ssh: { privateKey: '', publicKey: '' } },
+    retiredSsh: [],
+  }),
+  loadFirstSshKey: async () => ({ ...sampleSecrets.ssh }),
   listSecretsKeys: async () => ({}),
   listReferenced: async () => ({ interned: {}, delivered: {} }),
   ensureHostKey: async () => ({ privateKey: 'key', publicKey: 'public', fingerprint: '' }),

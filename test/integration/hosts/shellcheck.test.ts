@@ -18,6 +18,7 @@ import {
   readMarksScript,
   writeMarkScript,
   leaveHostScript,
+  lendKeyScript,
 } from '../../../domain/hosts/machine-scripts.ts';
 import { moveNodeScript } from '../../../domain/hosts/move-node-script.ts';
 import { setUpNtpScript } from '../../../domain/hosts/ntp-scripts.ts';
@@ -37,6 +38,8 @@ import { certifyScript, moveKubeconfigsScript, tryEndpointScript } from '../../.
 import { holdAddressScript, lookForAddressScript } from '../../../domain/hosts/address-scripts.ts';
 import { settingsScript } from '../../../domain/kubeadm/settings-script.ts';
 import { admitHostsScript, setFirewallScript } from '../../../domain/hosts/firewall-scripts.ts';
+import { keyScript } from '../../../domain/kubeadm/key-scripts.ts';
+import { KEY_NAMES } from '../../../api/rotate-keys.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
@@ -97,6 +100,16 @@ const rendered = {
   setUpDisksScript: setUpDisksScript({ partitions: [], filesystems: [], mounts: [['LABEL=data', '/data']] }),
   setFirewallScript: setFirewallScript('table inet slipway', [address]),
   admitHostsScript: admitHostsScript([address]),
+  lendKeyScript: lendKeyScript({ user, publicKey: 'ssh-ed25519 AAAA' }),
+  keyScript: keyScript({
+    desired: cluster,
+    machine: controlPlane,
+    phase: 'use',
+    names: KEY_NAMES,
+    written: [],
+    ssh: { user, trusted: ['a b'], retired: ['a c'] },
+    mark: id,
+  }),
   setUpNtpScript: setUpNtpScript(['time.example']),
   startEgressScript: startEgressScript(id, true),
   tryConfigScript: tryConfigScript(['[table]']),

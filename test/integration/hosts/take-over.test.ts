@@ -35,7 +35,7 @@ async function openInstallation() {
 async function openFence(backups: string, now: number, privateKey = 'key of the cluster') {
   const opened = await openInstallation();
   const destination = createDirectoryDestination({ path: backups, create: true });
-  const [records, secrets] = [{ load: async () => record }, { loadSshKey: async () => ({ privateKey, publicKey: '' }) }];
+  const [records, secrets] = [{ load: async () => record }, { loadFirstSshKey: async () => ({ privateKey, publicKey: '' }) }];
   const deps = { ...opened, store: await openFileStore(opened.folder), destination, records, secrets, now: () => now };
   return { ...deps, start: () => createFence(deps) };
 }

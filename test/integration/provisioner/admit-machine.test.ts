@@ -62,7 +62,14 @@ test('a machine is admitted and reached through its bastion, and then through th
   const second = await startMachine('second', 'bastion');
   await second.admit();
   expect(await look()).toContain('host-name=rack');
-  expect(await findJumpAccess(inventory, target)).toMatchObject({ port: second.machine.port, privateKey: second.login.privateKey });
+  const sent: string[] = [];
+  const run = async (_target: unknown, script: string) => (sent.push(script), { exitCode: 0, stdout: '', stderr: '' });
+  const access = await findJumpAccess({ inventory, runner: { ...runner, run } }, target);
+  expect([access?.port, access?.privateKey === second.login.privateKey, sent]).toEqual([
+    second.machine.port,
+    false,
+    [expect.stringContaining('expiry-time')],
+  ]);
 });
 
 test("a machine that is reached directly may have the address of a machine behind another cluster's bastion", async () => {

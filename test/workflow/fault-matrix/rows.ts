@@ -35,6 +35,7 @@ const recovering = { not: 'a recovery: recovery.test.ts strikes it' } as const;
 const lent = { not: 'changes the inventory for somebody at a terminal: test/integration/activities/inventory-activities.test.ts' } as const;
 const byHelm = { not: 'helm needs a real API server: test/full/helm.test.ts kills the worker during it' } as const;
 export const ofPool = { not: "belongs to a pool's workflow: pools.test.ts strikes it" } as const;
+const ofRotation = { not: 'a rotation of keys: test/full/hosts/rotation.test.ts kills the worker in each phase' };
 const ofReinstall = { not: 'only for servers: test/integration/hosts/reinstall.test.ts runs it twice' } as const;
 const ofEndpoint = { not: 'only for hosts: test/full/hosts/change-endpoint.test.ts kills the worker after it' } as const;
 const released = { not: 'only for servers: test/full/hosts/release.test.ts kills the worker during a release' } as const;
@@ -176,6 +177,11 @@ export const rows: Readonly<Record<Subject, Row>> = {
   readAutoscalerLedger: asked,
   sendNotice: { beside: 'a workflow of its own, which no cluster waits for: notices.test.ts' },
   installSoftware: { not: 'machines that are made come with it' },
+  advanceKeys: ofRotation,
+  lacksKeys: ofRotation,
+  giveKeys: ofRotation,
+  reviewKeys: ofRotation,
+  publishAuthorities: ofRotation,
   setFirewall: { not: 'only for servers: test/full/hosts/confined.test.ts' },
   previewHosts: asked,
   setUpNtp: { not: 'only for servers: test/full/hosts/disks.test.ts runs its script twice' },

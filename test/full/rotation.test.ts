@@ -1,0 +1,78 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import { getNodes, isReady, kubectlFor, type Kubectl } from '../e2e/harness/kubectl.ts';
+import { writeManifest } from '../e2e/harness/manifest.ts';
+import { untilTrue } from '../e2e/harness/until.ts';
+import { useInstallation } from '../e2e/harness/use-installation.ts';
+import { getMachines } from '../e2e/harness/views.ts';
+import { stealKeys, tryAtApi } from './old-keys.ts';
+
+/** Rotations of keys in Docker, on the smallest cluster that has a worker. The tests build on each other. */
+
+const installed = useInstallation('rotation-docker');
+const cluster = 'e2e-keys';
+let kubectl: Kubectl;
+let stolen: Awaited<ReturnType<typeof stealKeys>>;
+
+async function apply(rotateKeys: object | undefined, ...flags: readonly string[]) {
+  const file = await writeManifest(installed(), { cluster, controlPlanes: 1, workers: 1 });
+  const spec = { clusterName: cluster, rotateKeys };
+  const stdin = `${await readFile(file, 'utf8')}\n---\n${JSON.stringify({ apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterSafeguards', metadata: { name: cluster }, spec })}`;
+  return installed().run(['apply', '--yes', '-f', '-', ...flags], { stdin });
+}
+
+async function findOpen(): Promise<readonly string[]> {
+  const server = /server: (\S+)/.exec(await readFile(join(installed().home.root, `${cluster}.kubeconfig`), 'utf8'))?.[1] ?? '';
+  return tryAtApi(stolen, server, kubectl);
+}
+
+const untilGate = () =>
+  untilTrue('the gate', async () => (await installed().succeed(['describe', 'cluster', cluster])).includes('--gate old-keys'), {
+    everyMs: 3000,
+    timeoutMs: 10 * 60_000,
+  });
+
+async function expectServing(): Promise<void> {
+  expect((await getNodes(kubectl)).map(isReady)).not.toContain(false);
+  expect(await kubectl('-n', 'kube-system', 'logs', '-l', 'k8s-app=kube-proxy')).not.toBe('');
+}
+
+beforeAll(async () => {
+  expect(await apply(undefined)).toMatchObject({ code: 0 });
+  kubectl = await kubectlFor(installed(), cluster);
+  stolen = await stealKeys(installed(), cluster, (await installed().succeed(['backup', 'create', cluster])).trim());
+}, 10 * 60_000);
+
+test('a rotation is aborted at its gate, and the cluster has only its old keys again', async () => {
+  const authority = await kubectl('get', 'configmap/kube-root-ca.crt', '-o', 'jsonpath={.data}');
+  expect(await apply({ all: 1 }, '--detach')).toMatchObject({ code: 0, stderr: expect.stringContaining('--gate old-keys') });
+  await untilGate();
+  expect(await apply({ all: 0 })).toMatchObject({ code: 0 });
+  expect(await findOpen()).toEqual(['ca', 'frontProxyCa', 'serviceAccount']);
+  expect(await kubectl('get', 'configmap/kube-root-ca.crt', '-o', 'jsonpath={.data}')).toBe(authority);
+  await expectServing();
+});
+
+test('single keys are replaced while Machines are replaced and added, and cannot come back', { timeout: 25 * 60_000 }, async () => {
+  await apply({ ca: 1, etcdCa: 1, ssh: 1 }, '--detach');
+  await untilGate();
+  for (const { name } of await getMachines(installed(), cluster))
+    await installed().succeed(['delete', 'machine', name, '--yes', '--detach']);
+  const before = (await getNodes(kubectl)).map(({ metadata }) => metadata.name);
+  await untilTrue(
+    'the replacements',
+    async () => {
+      const now = await getMachines(installed(), cluster);
+      return now.length === 2 && now.every(({ name, phase }) => !before.includes(name) && phase === 'Running');
+    },
+    { everyMs: 3000, timeoutMs: 10 * 60_000 },
+  );
+  await untilGate();
+  kubectl = await kubectlFor(installed(), cluster);
+  await installed().succeed(['approve', 'cluster', cluster, '--gate', 'old-keys', '--reason', 'a test']);
+  await installed().succeed(['watch', 'cluster', cluster]);
+  expect(await findOpen()).toEqual(['frontProxyCa', 'serviceAccount']);
+  await expectServing();
+  expect(await apply({ ca: 0 })).toMatchObject({ stderr: expect.stringContaining('cannot go back') });
+});
