@@ -16,9 +16,12 @@ export type StoreCopy = {
 /** Request of the CLI to workers/store-tool.ts. It is sent as a message, not as arguments, because an address may contain a password. */
 export type StoreToolRequest =
   | { readonly kind: 'copy'; readonly from: StoreAddress; readonly to: StoreAddress }
-  | { readonly kind: 'generateKey'; readonly path: string };
+  | { readonly kind: 'generateKey'; readonly path: string }
+  /** Without `path`, the key in Slipway's home is replaced by a new one. */
+  | { readonly kind: 'changeKey'; readonly path?: string };
 
 export type StoreToolAnswer =
   | { readonly kind: 'copied'; readonly copy: StoreCopy }
   | { readonly kind: 'generated' }
+  | { readonly kind: 'changed'; readonly count: number; readonly path: string }
   | { readonly kind: 'refused' | 'failed'; readonly message: string };

@@ -1,9 +1,12 @@
+import { rename } from 'node:fs/promises';
 import { copyStore } from '../activities/store/copy-store.ts';
 import { StoreCopyError } from '../activities/store/errors.ts';
 import { createKeyFile } from '../activities/store/store-key.ts';
 import type { StoreAddress } from '../api/store-address.ts';
 import type { StoreToolAnswer, StoreToolRequest } from '../api/store-tool.ts';
 import { openValues } from './open-store.ts';
+import { readWorkerConfig } from './config.ts';
+import { changeStoreKey } from '../activities/store/change-store-key.ts';
 
 // Child process of the CLI's `slipway store`, for use while no worker runs. It answers one request and exits.
 process.once('disconnect', () => process.exit());
@@ -17,6 +20,7 @@ async function answer(request: StoreToolRequest): Promise<StoreToolAnswer> {
       const from = await open(request.from, { create: false });
       return { kind: 'copied', copy: await copyStore(from, () => open(request.to, { create: true }), Date.now()) };
     }
+    if (request.kind === 'changeKey') return await changeKey(request.path);
     return (await createKeyFile(request.path)) ? { kind: 'generated' } : { kind: 'refused', message: `${request.path} exists` };
   } catch (error) {
     return {
@@ -24,6 +28,24 @@ async function answer(request: StoreToolRequest): Promise<StoreToolAnswer> {
       message: error instanceof Error ? error.message : String(error),
     };
   }
+}
+
+async function changeKey(given: string | undefined): Promise<StoreToolAnswer> {
+  const { store, storeKey } = readWorkerConfig(process.env);
+  const { values } = await open(store, { create: false });
+  if (given !== undefined) return { kind: 'changed', count: await changeStoreKey(values, storeKey, given), path: given };
+  if (storeKey.kind !== 'file' || !storeKey.create) {
+    return {
+      kind: 'refused',
+      message: 'you supply the key yourself, so make the new one with "slipway store key generate", and pass it with -f',
+    };
+  }
+  // An interrupted change has left this file, and may have encrypted secrets with it.
+  const next = `${storeKey.path}.new`;
+  await createKeyFile(next);
+  const count = await changeStoreKey(values, storeKey, next);
+  await rename(next, storeKey.path);
+  return { kind: 'changed', count, path: storeKey.path };
 }
 
 async function open(address: StoreAddress, options: { readonly create: boolean }) {

@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync, randomBytes } from 'node:crypto';
-import { sealingPublicKey, unseal } from '../../api/secrets/sealed-box.ts';
+import { sealingPublicKey, unseal, SealedBoxError } from '../../api/secrets/sealed-box.ts';
 import { SecretBoxError } from './errors.ts';
 import type { StoreKey } from './store-key.ts';
 
@@ -30,6 +30,33 @@ const TAG_BYTES = 16;
 const PREFIX_BYTES = MAGIC.length + KEY_ID_BYTES;
 const HEADER_BYTES = PREFIX_BYTES + NONCE_BYTES + TAG_BYTES;
 const CIPHER = 'aes-256-gcm';
+
+/**
+ * Returns a box that encrypts with `key`, and also opens what was encrypted or sealed for the store's former keys. Fingerprints stay those
+ * of the first key, because they are the names of secrets.
+ */
+export function createChangedBox(key: StoreKey, former: readonly StoreKey[]): SecretBox {
+  const [own, earlier] = [
+    createSecretBox(key),
+    new Map<string | undefined, SecretBox>(former.map((each) => [each.keyId, createSecretBox(each)])),
+  ];
+  const [first = own] = earlier.values();
+  return {
+    ...own,
+    decrypt: (box, context) => (earlier.get(keyIdOf(box)) ?? own).decrypt(box, context),
+    unseal(sealed, context) {
+      for (const box of earlier.values()) {
+        try {
+          return box.unseal(sealed, context);
+        } catch (error) {
+          if (!(error instanceof SealedBoxError)) throw error;
+        }
+      }
+      return own.unseal(sealed, context);
+    },
+    fingerprint: (plain) => first.fingerprint(plain),
+  };
+}
 
 /** Uses AES-256-GCM with random nonces. This is safe for 2³² values under one key, far more than a store holds. */
 export function createSecretBox(key: StoreKey): SecretBox {

@@ -102,3 +102,13 @@ export function decodeKey(origin: string, content: string): StoreKey {
     );
   }
 }
+
+/** Returns the content of a key file. */
+export function encodeKey({ keyId, encryptionKey, sealingPrivateKey }: StoreKey): string {
+  return JSON.stringify({
+    schemaVersion: SCHEMA_VERSION,
+    keyId,
+    encryptionKey: encryptionKey.export().toString('base64'),
+    sealingPrivateKey: sealingPrivateKey.export({ format: 'der', type: 'pkcs8' }).toString('base64'),
+  });
+}

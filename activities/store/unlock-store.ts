@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import type { Store } from '../seams/store.ts';
+import type { StoreValues } from '../seams/store.ts';
 import { removeFile } from './atomic-files.ts';
 import { SecretBoxError, StoreKeyFileError } from './errors.ts';
 import { describeSource, readKey, type KeySource } from './key-source.ts';
-import { createSecretBox, keyIdOf, type SecretBox } from './secret-box.ts';
+import { createSecretBox, keyIdOf, type SecretBox, createChangedBox } from './secret-box.ts';
 import { encodeJson, readJson } from './store-json.ts';
-import { createKeyFile } from './store-key.ts';
+import { createKeyFile, decodeKey, encodeKey, type StoreKey } from './store-key.ts';
 
 const MARK_KEY = 'key-id.json';
 
@@ -17,7 +17,7 @@ const markSchema = z.object({ keyId: z.string(), fingerprint: z.string() });
  * other workers could not decrypt the data. Generates a key only for a store without a registered key and without secrets.
  * @throws StoreKeyFileError
  */
-export async function unlockStore(store: Store, source: KeySource): Promise<SecretBox> {
+export async function unlockStore(store: StoreValues, source: KeySource): Promise<SecretBox> {
   const recorded = await readJson(store, MARK_KEY, markSchema);
   // A store of an earlier release does not record the ID of its encryption key, but each of its encrypted secrets contains that ID.
   const secrets = recorded === undefined ? await sampleSecrets(store) : new Map<string, Samples>();
@@ -29,20 +29,45 @@ export async function unlockStore(store: Store, source: KeySource): Promise<Secr
   const key = mayCreate ? await readKey(source) : given;
   if (key === undefined) throw refusal(knownIds, `${describeSource(source)} does not exist`);
   const box = createSecretBox(key);
-  const own = { keyId: key.keyId, fingerprint: box.fingerprint(`key ${key.keyId} ${box.publicKey}`) };
+  const own = markOf(key);
   const other = (ids: readonly string[]): StoreKeyFileError =>
     refusal(ids, `${describeSource(source)} holds ${ids.includes(key.keyId) ? 'an altered key with that ID' : `key ${key.keyId}`}`);
 
   if (secrets.size > 0 && !opensAny(box, secrets.get(key.keyId) ?? [])) throw other(knownIds);
   if (recorded === undefined) await store.createIfAbsent(MARK_KEY, encodeJson(own));
   const mark = recorded ?? (await readJson(store, MARK_KEY, markSchema)) ?? own;
-  if (mark.fingerprint === own.fingerprint) return box;
+  if (mark.fingerprint === own.fingerprint) return createChangedBox(key, await readFormerKeys(store, key));
   if (!madeFile) throw other([mark.keyId]);
   // A worker on another host has registered its encryption key first. Deletes the key file that this worker just generated, which has not
   // encrypted anything yet.
   await removeFile(source.path);
   throw refusal([mark.keyId], `${describeSource(source)} does not exist`);
 }
+
+function markOf(key: StoreKey): z.infer<typeof markSchema> {
+  const box = createSecretBox(key);
+  return { keyId: key.keyId, fingerprint: box.fingerprint(`key ${key.keyId} ${box.publicKey}`) };
+}
+
+export async function isKeyOfStore(store: StoreValues, key: StoreKey): Promise<boolean> {
+  return (await readJson(store, MARK_KEY, markSchema))?.fingerprint === markOf(key).fingerprint;
+}
+
+/** Makes `key` the store's key, and saves the keys before it under it. */
+export async function registerKey(store: StoreValues, key: StoreKey, former: readonly StoreKey[]): Promise<void> {
+  await store.put(formerKeysOf(key), createSecretBox(key).encrypt(former.map(encodeKey).join('\n'), formerKeysOf(key)));
+  await store.put(MARK_KEY, encodeJson(markOf(key)));
+}
+
+/** Returns the keys that the store had before `key`, oldest first. */
+export async function readFormerKeys(store: StoreValues, key: StoreKey): Promise<readonly StoreKey[]> {
+  const name = formerKeysOf(key);
+  const value = await store.get(name);
+  const lines = value === undefined ? [] : createSecretBox(key).decrypt(value, name).toString().split('\n');
+  return lines.map((line) => decodeKey(`the secret ${name}`, line));
+}
+
+const formerKeysOf = ({ keyId }: StoreKey): string => `former-keys/${keyId}`;
 
 function refusal(keyIds: readonly string[], found: string): StoreKeyFileError {
   if (keyIds.length === 0) {
@@ -61,7 +86,7 @@ type Samples = readonly { readonly key: string; readonly value: Uint8Array }[];
 const SAMPLES = 5;
 
 /** Returns sample encrypted values, grouped by key ID. A store has several key IDs if a user lost a key and continued with a new one. */
-async function sampleSecrets(store: Store): Promise<ReadonlyMap<string, Samples>> {
+async function sampleSecrets(store: StoreValues): Promise<ReadonlyMap<string, Samples>> {
   const samples = new Map<string, Samples>();
   for (const key of await store.list('')) {
     const value = /\.(json|jsonl|gz)$/.test(key) ? undefined : await store.get(key);

@@ -26,21 +26,47 @@ export function register(command: Command): void {
     .option('--to <store>', 'destination, in the same form as --from (default: SLIPWAY_STORE)')
     .addOption(outputOption())
     .action(copy);
-  command
+  const key = command
     .command('key')
     .summary("manage the key that encrypts the store's secrets")
-    .description("The key that the store's secrets are encrypted with. All workers of a store need the same key.")
+    .description("The key that the store's secrets are encrypted with. All workers of a store need the same key.");
+  key
     .command('generate')
-    .summary('write a key for a new store')
-    .description(
-      'Writes a key for a new store to a file that only you can read: for SLIPWAY_STORE_KEY_FILE, or for a secret manager.\n' +
-        'The key cannot be changed once a worker has used the store.',
-    )
+    .summary('write a new key to a file')
+    .description('Writes a new key to a file that only you can read: for SLIPWAY_STORE_KEY_FILE, or for a secret manager.')
     .requiredOption('-f, --file <file>', 'the file to create')
     .action(async ({ file }: { readonly file: string }) => {
       await runStoreTool({ kind: 'generateKey', path: resolve(file) }, 'no key was written');
       writeStory(`wrote ${file}: keep a copy of it, because the store's secrets cannot be read without it`);
     });
+  key
+    .command('change')
+    .summary("encrypt the store's secrets with another key")
+    .description("Encrypts the store's secrets with a new key. Stop all its workers first. Earlier copies of the store keep the old key.")
+    .option('-f, --file <file>', 'a key from "generate", if you supply the key yourself (default: a new one in SLIPWAY_HOME)')
+    .action(changeKey);
+}
+
+async function changeKey({ file }: { readonly file?: string }): Promise<void> {
+  refuseWhileUsed(addressOf(undefined, '').shown, 'and could no longer read it', 'the key was not changed');
+  const answer = await runStoreTool(
+    { kind: 'changeKey', ...(file !== undefined && { path: resolve(file) }) },
+    'no secret is lost, and the same command continues the change',
+  );
+  if (answer.kind !== 'changed') throw new TypeError(`the program that changes the key gave the unexpected answer "${answer.kind}"`);
+  writeStory(`encrypted ${answer.count} secrets with the key in ${answer.path}: keep a copy of it, and give it to every worker`);
+  writeStory(renderNext([...(file === undefined ? [] : [`export SLIPWAY_STORE_KEY_FILE=${shellWord(answer.path)}`]), 'slipway up']));
+}
+
+function refuseWhileUsed(store: string, consequence: string, unchanged: string): void {
+  const home = localHome();
+  const worker = runningRecord(home, 'worker');
+  if (worker === undefined || (worker.store ?? shownStore(home)) !== store) return;
+  throw new ConflictError({
+    what: `the worker (process ${worker.pid}) uses the store in ${store}, ${consequence}`,
+    unchanged,
+    next: ['slipway down'],
+  });
 }
 
 async function copy(flags: CopyFlags): Promise<void> {
@@ -48,15 +74,7 @@ async function copy(flags: CopyFlags): Promise<void> {
   if (from.shown === to.shown) {
     throw new UsageError({ what: `--from and --to are both ${from.shown}`, unchanged: 'nothing was copied' });
   }
-  const home = localHome();
-  const worker = runningRecord(home, 'worker');
-  if (worker !== undefined && (worker.store ?? shownStore(home)) === from.shown) {
-    throw new ConflictError({
-      what: `the worker (process ${worker.pid}) uses the store in ${from.shown}, and the copy would lack what it writes`,
-      unchanged: 'nothing was copied',
-      next: ['slipway down'],
-    });
-  }
+  refuseWhileUsed(from.shown, 'and the copy would lack what it writes', 'nothing was copied');
   const answer = await runStoreTool(
     { kind: 'copy', from, to },
     'the source is unchanged, and so is any store that already was at the destination',

@@ -29,7 +29,9 @@ function renderWait(
   ];
   return [
     `${colors.yellow('Waiting')}: ${what}${times.length === 0 ? '' : ` (${times.join(', ')})`}`,
-    ...explainWait({ reasons: reasons.slice(0, mostReasons), ...defined({ waitsFor }) }).map((line) => `  ${printableLine(line)}`),
+    ...explainWait({ reasons: person === true ? reasons : reasons.slice(0, mostReasons), ...defined({ waitsFor }) }).map(
+      (line) => `  ${printableLine(line)}`,
+    ),
     ...(next.length === 0 ? [] : [indent(renderNext(next), 2)]),
   ].join('\n');
 }

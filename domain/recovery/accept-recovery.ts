@@ -100,6 +100,7 @@ export function lossesOfLost(
   return [
     `this installation does not manage cluster ${backup.cluster.name} yet, and takes it over from the backup (UID ${backup.cluster.uid}); make sure that no other installation still manages it`,
     lostWrites(backup),
+    'if keys were rotated after the backup and this store lacks the new ones, the old ones count again: rotate once more (docs/leaks.md)',
     `etcd is restored on the backup's control planes that still answer; the cluster gets ${controlPlane.replicas} in all, and ${workers} workers, including those from the backup that still run`,
     'Machines that are newer than the backup leave the cluster; in Docker their disks are deleted, unless the API shows a volume there',
     webhooksNote,

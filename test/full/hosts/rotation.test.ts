@@ -45,7 +45,7 @@ function write(rotateKeys?: object): Promise<readonly string[]> {
 function apiClient(image: string) {
   const secrets = '/var/run/secrets/kubernetes.io/serviceaccount';
   const ask = `kubectl --server https://$KUBERNETES_SERVICE_HOST --certificate-authority /own/ca.crt --token "$(cat ${secrets}/token)" --request-timeout=3s get --raw /api`;
-  const script = `PATH=/host/usr/bin; cp ${secrets}/ca.crt /own; while sleep 1; do ${ask} 2>&1 >/dev/null && echo ok; done`;
+  const script = `PATH=/host/usr/bin; cat ${secrets}/ca.crt >/own/ca.crt; while sleep 1; do ${ask} 2>&1 >/dev/null && echo ok; done`;
   const [metadata, labels] = [{ name: 'client', namespace: 'kube-system' }, { app: 'client' }];
   const volumeMounts = ['host', 'own'].map((name) => ({ name, mountPath: `/${name}` }));
   const spec = {
@@ -100,6 +100,7 @@ beforeAll(async () => {
   await writeFile(at('objects.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   await kubectl('apply', '-f', at('objects.json'));
   await kubectl('-n', 'kube-system', 'rollout', 'status', 'deployment/client');
+  await untilTrue('the clients', async () => (await readClients()) === 'ok\n'.repeat(6), { everyMs: 1000, timeoutMs: 30_000 });
   backup = (await installed().succeed(['backup', 'create', cluster])).trim();
   stolen = await stealKeys(installed(), cluster, backup);
 }, 15 * 60_000);

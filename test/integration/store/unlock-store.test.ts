@@ -6,11 +6,13 @@ import { describe, expect, test } from 'vitest';
 import { StoreKeyFileError } from '../../../activities/store/errors.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import type { KeySource } from '../../../activities/store/key-source.ts';
-import { createSecretBox } from '../../../activities/store/secret-box.ts';
+import { createSecretBox, keyIdOf } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import { unlockStore } from '../../../activities/store/unlock-store.ts';
 import { unpackReleasedHome } from '../../e2e/harness/released-home.ts';
 import { scratchOfTest } from '../../scratch.ts';
+import { changeStoreKey } from '../../../activities/store/change-store-key.ts';
+import { seal } from '../../../api/secrets/sealed-box.ts';
 
 /** Returns the key settings of a new host: a key file that does not exist yet and may be created. */
 async function newHost() {
@@ -106,5 +108,41 @@ describe('a store that has secrets but no record of its key', () => {
     await store.put('b', createSecretBox(await loadStoreKey(present.path)).encrypt('new', 'b'));
     await unlockStore(store, present);
     await expect(unlockStore(store, lost)).rejects.toThrow(StoreKeyFileError);
+  });
+});
+
+describe('changing the key', () => {
+  async function beforeChange() {
+    const [used, next] = [await usedStore(), await newHost()];
+    for (const name of ['a', 'b']) await used.store.put(name, used.box.encrypt(`secret ${name}`, name));
+    await loadStoreKey(next.path);
+    const read = async (source: KeySource, name: string) =>
+      (await unlockStore(used.store, source)).decrypt((await used.store.get(name)) ?? Buffer.of(), name).toString();
+    return { ...used, next, read };
+  }
+
+  test('the old key opens nothing afterwards, and names and sealed values stay valid through two changes', async () => {
+    const [{ store, first, box, next, read }, third] = [await beforeChange(), await newHost()];
+    expect(await changeStoreKey(store, first, next.path)).toBe(2);
+    await expect(unlockStore(store, first)).rejects.toThrow(StoreKeyFileError);
+    const values = await Promise.all((await store.list('')).map(async (name) => keyIdOf((await store.get(name)) ?? Buffer.of())));
+    expect(new Set(values)).toEqual(new Set([undefined, (await loadStoreKey(next.path)).keyId]));
+
+    await expect(changeStoreKey(store, next, first.path)).rejects.toThrow('has had the key');
+    await loadStoreKey(third.path);
+    await changeStoreKey(store, next, third.path);
+    const changed = await unlockStore(store, third);
+    const unsealed = [box, changed].map(({ publicKey }) => Buffer.from(changed.unseal(seal(publicKey, 'x', 'c'), 'c')).toString());
+    expect([await read(third, 'a'), changed.fingerprint('x'), unsealed]).toEqual(['secret a', box.fingerprint('x'), ['x', 'x']]);
+  });
+
+  test.for([0, 1, 2, 3])('after %i writes and an interruption, one key opens all secrets and a second run ends it', async (writes) => {
+    const { store, first, next, read } = await beforeChange();
+    let left = writes;
+    const put: typeof store.put = (name, value) => (left-- > 0 ? store.put(name, value) : Promise.reject(new Error('no space')));
+    await expect(changeStoreKey({ ...store, put }, first, next.path)).rejects.toThrow('no space');
+    expect(await read(writes < 2 ? first : next, 'b')).toBe('secret b');
+    await changeStoreKey(store, first, next.path);
+    expect([await changeStoreKey(store, first, next.path), await read(next, 'b')]).toEqual([0, 'secret b']);
   });
 });

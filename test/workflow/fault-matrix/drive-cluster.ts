@@ -70,6 +70,17 @@ export function driveCluster(life: Life): {
     return mayAbort && draw(seed, `${id}/decision`) < 0.5 ? 'abort' : 'retry';
   };
 
+  /** A command fails if the store refuses its result. A user would mend the store, and send it again. */
+  const sendUntilRecorded = async <Answer>(send: () => Promise<Answer>): Promise<Answer> => {
+    try {
+      return await send();
+    } catch (error) {
+      if (!isInjected(error, 'recordCluster')) throw error;
+      await worker.lift('recordCluster');
+      return send();
+    }
+  };
+
   /**
    * Injects the faults chosen for this operation, sends its command, and waits for its end. Faults that were not triggered stay
    * for the next operation.
@@ -77,7 +88,7 @@ export function driveCluster(life: Life): {
   const operation = async (expected: Size, send: () => Promise<CommandAccepted | undefined>, blocks = 0): Promise<void> => {
     await worker.arm(faults[operations.length] ?? []);
     for (;;) {
-      const accepted = await send();
+      const accepted = await sendUntilRecorded(send);
       if (accepted === undefined) break;
       const before = size;
       const { state, aborted } = await followOperation(
