@@ -21,6 +21,7 @@ import type { Taint } from './taint.ts';
 import type { MaintenanceSchedule } from './maintenance-schedule.ts';
 import type { ClusterMirror } from './cluster-mirror.ts';
 import type { RotateKeys } from './rotate-keys.ts';
+import type { Runtime } from './runtime.ts';
 
 /** Command-line flags by name, without dashes. A repeated flag has a list of values, which requires Cluster API v1beta2. */
 export type ExtraArgs = Readonly<Record<string, string | readonly string[]>>;
@@ -381,6 +382,7 @@ export type DesiredCluster = {
   readonly egress?: ClusterEgress;
   readonly firewall?: Firewall;
   readonly rotateKeys?: RotateKeys;
+  readonly runtime?: Runtime;
   readonly oidc?: OidcLogin;
   readonly mirror?: ClusterMirror;
   /** ClusterChecks, sorted by name; undefined if there are none. */

@@ -5,6 +5,7 @@ import { knownReleases, releaseBefore } from '../api/kubernetes-releases.mjs';
 import { architectures, releaseOf, versions } from '../api/versions.mjs';
 import { isCheckout } from '../config/checkout.mjs';
 import { platformOf } from '../config/tool-paths.mjs';
+import { runtimeParts } from './part-runtime.mjs';
 import { exitCodes, SetupProblem, withFlags } from './problems.mjs';
 
 /** What set-up can install. The tools are Temporal's CLI, kubectl and etcd. The server is Temporal's, with its Web UI. The worker asks for helm when it first needs it, kube-apiserver opens backups, and only tests need the rest. */
@@ -45,6 +46,7 @@ usage: ${withFlags} [flags]
   --only WHAT                   one of ${scopes.join(', ')}; may be given several times
   --kubernetes-version VERSION  the machines' version (default ${versions.kubernetes}); may be given several times,
                                 as for an upgrade over several minor versions
+  --runtime PART-VERSION        a release that a manifest's runtime names, such as runc-${versions.runc}; may be given several times
   --arch ARCH                   the hosts' architecture, amd64 or arm64 (default: this host's); may be given twice
   --for-demo                    only what the demo needs: no software for hosts, no node-problem-detector,
                                 and Temporal's server only with --only server, and if it can be downloaded
@@ -73,11 +75,13 @@ export function parseSetupArguments(argv, env = process.env) {
         arch: { type: 'string', multiple: true, default: [platformOf('linux').replace('linux-', '')] },
         'for-demo': { type: 'boolean', default: false },
         'for-tests': { type: 'boolean', default: false },
-        'kubernetes-version': { type: 'string', multiple: true, default: [versions.kubernetes] },
+        'kubernetes-version': { type: 'string', multiple: true, default: [] },
+        runtime: { type: 'string', multiple: true, default: [] },
       },
     });
     const [kubernetesVersion = versions.kubernetes, ...others] = values['kubernetes-version'];
     for (const version of [kubernetesVersion, ...others]) releaseOf(version);
+    for (const release of values.runtime) runtimeParts(release, platformOf());
     const only = readScopes(values.only);
     const forTests = values['for-tests'];
     const isFull = forTests && env['SLIPWAY_TEST_FULL'] === '1';
@@ -93,7 +97,8 @@ export function parseSetupArguments(argv, env = process.env) {
     if (only.has('hosts') && isCheckout && !existsSync(new URL('../node_modules', import.meta.url))) only.add('packages');
     const forDemo = values['for-demo'];
     const archs = readArchitectures(values.arch);
-    const forHosts = only.has('hosts') && !forDemo ? [...new Set([kubernetesVersion, ...others])] : [];
+    const named = [...values['kubernetes-version'], ...values.runtime];
+    const forHosts = only.has('hosts') && !forDemo ? [...new Set(named.length > 0 ? named : [kubernetesVersion])] : [];
     const software = forHosts.flatMap((version) => archs.map((architecture) => ({ version, architecture })));
     return { help: values.help, check: values.check, only, forDemo, kubernetesVersion, otherVersions, software };
   } catch (error) {

@@ -53,7 +53,7 @@ async function main(argv) {
     ...wanted.software.map(({ version, architecture }) => ({
       only: new Set(/** @type {const} */ ([])),
       forDemo: false,
-      kubernetesVersion: version,
+      ...(version.startsWith('v') ? { kubernetesVersion: version } : { kubernetesVersion: wanted.kubernetesVersion, runtime: version }),
       hostsArch: architecture,
     })),
   ];

@@ -7,19 +7,20 @@ import { containerdPart, slim } from './part-companions.mjs';
 
 /**
  * @param {string} platform
+ * @param {string} [version]
  * @returns {Part}
  */
-export function ctrPart(platform) {
-  return { ...containerdPart(versions.containerd, platform, ['ctr']), name: 'ctr' };
+export function ctrPart(platform, version = versions.containerd) {
+  return { ...containerdPart(version, platform, ['ctr']), name: 'ctr' };
 }
 
 /**
  * runc is linked statically, like its releases, so that it runs on every Linux.
  * @param {string} platform
+ * @param {string} [version]
  * @returns {Part}
  */
-export function runcPart(platform) {
-  const version = versions.runc;
+export function runcPart(platform, version = versions.runc) {
   const module = 'github.com/opencontainers/runc';
   const at = `https://${module}/releases/download/${version}`;
   return {
@@ -47,10 +48,10 @@ const plugins = {
 
 /**
  * @param {string} platform
+ * @param {string} [version]
  * @returns {Part}
  */
-export function cniPluginsPart(platform) {
-  const version = versions.cniPlugins;
+export function cniPluginsPart(platform, version = versions.cniPlugins) {
   const module = 'github.com/containernetworking/plugins';
   const url = `https://${module}/releases/download/${version}/cni-plugins-${platform}-${version}.tgz`;
   const programs = Object.values(plugins).flat();
@@ -67,4 +68,19 @@ export function cniPluginsPart(platform) {
       linkerFlags: [...slim, `-X ${module}/pkg/utils/buildversion.BuildVersion=${version}`],
     },
   };
+}
+
+/**
+ * Returns the parts in the software file of a runtime's release.
+ * @param {string} release such as runc-v1.5.3
+ * @param {string} platform
+ * @returns {Part[]}
+ * @throws {RangeError} for a text that names no such release
+ */
+export function runtimeParts(release, platform) {
+  const [, name, version = ''] = /^(.+)-(v\d+\.\d+\.\d+)$/.exec(release) ?? [];
+  if (name === 'runc') return [runcPart(platform, version)];
+  if (name === 'cni-plugins') return [cniPluginsPart(platform, version)];
+  if (name === 'containerd') return [containerdPart(version, platform), ctrPart(platform, version)];
+  throw new RangeError(`--runtime ${release}: must be runc, containerd or cni-plugins with a release, such as runc-${versions.runc}`);
 }

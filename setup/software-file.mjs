@@ -14,7 +14,16 @@ import { programPath } from './part-sources.mjs';
 import { writeImages } from './software-images.mjs';
 import { writeTar } from './tar-files.mjs';
 
-/** @typedef {{release: import('../api/versions.mjs').KubernetesRelease, arch: string, parts: readonly import('./parts.mjs').Part[]}} Wanted */
+/**
+ * @typedef {object} Wanted
+ * @property {import('../api/versions.mjs').KubernetesRelease} release
+ * @property {string} arch
+ * @property {readonly import('./parts.mjs').Part[]} parts
+ * @property {string | undefined} [runtime] such as runc-v1.5.3, for a file with only that part of the runtime
+ */
+
+/** @param {Wanted} wanted */
+const softwareOf = ({ release, arch, runtime }) => ({ version: runtime ?? release.kubernetes, architecture: arch });
 
 const rootfs = fileURLToPath(new URL('../node-image/rootfs', import.meta.url));
 
@@ -54,10 +63,12 @@ const containerdConfig = 'etc/containerd/config.toml';
  * Returns the text of a software file's first entry: the versions of its parts, and a digest of its other inputs.
  * @param {Wanted} wanted
  */
-async function describeContent({ release, arch, parts }) {
+async function describeContent({ release, arch, parts, runtime }) {
+  const lines = parts.map(({ name, version }) => `${name} ${version}\n`);
+  if (runtime !== undefined) return lines.join('');
   const images = imageRecipes(release).map((image) => ({ image, config: imageConfig(image, arch) }));
   const inputs = await contentHash({ base: rootfs, paths: [...sharedFiles, containerdConfig], values: { revision, places, images } });
-  return [...parts.map(({ name, version }) => `${name} ${version}\n`), `inputs ${inputs}\n`].join('');
+  return [...lines, `inputs ${inputs}\n`].join('');
 }
 
 /**
@@ -65,7 +76,7 @@ async function describeContent({ release, arch, parts }) {
  * @param {Wanted} wanted
  */
 export async function findCurrentFile(wanted) {
-  const [path] = findSoftwareFiles({ version: wanted.release.kubernetes, architecture: wanted.arch }, softwareDir());
+  const [path] = findSoftwareFiles(softwareOf(wanted), softwareDir());
   if (path === undefined) return undefined;
   const firstChunk = pipeline(createReadStream(path), createGunzip(), () => undefined).take(1);
   const start = Buffer.concat(await firstChunk.toArray().catch(() => []));
@@ -83,21 +94,23 @@ export async function writeSoftwareFile({ log, detail, ...wanted }) {
     if (place === undefined) return [];
     return (place.only ?? part.programs).map((program) => ({ name: `${place.folder}/${program}`, from: programPath(part, program) }));
   });
-  const config = (await readFile(join(rootfs, containerdConfig), 'utf8')).replace('@PAUSE@', release.pause);
   const work = await mkdtemp(join(cacheDir(), '.work-'));
-  try {
+  const forKubernetes = async () => {
+    const config = (await readFile(join(rootfs, containerdConfig), 'utf8')).replace('@PAUSE@', release.pause);
     detail('container images');
-    const images = await writeImages({ release, arch, parts, work, log });
-    detail('compressing');
-    const file = join(work, 'software.tgz');
-    await writeTar(file, [
-      { name: 'opt/slipway/versions', content: await describeContent(wanted) },
+    return [
       { name: 'usr/lib/slipway/containerd.toml', content: config },
       ...sharedFiles.map((name) => ({ name, from: join(rootfs, name) })),
       ...programs,
-      { name: 'var/lib/slipway/host/images.tar', from: images },
-    ]);
-    const software = { version: release.kubernetes, architecture: arch };
+      { name: 'var/lib/slipway/host/images.tar', from: await writeImages({ release, arch, parts, work, log }) },
+    ];
+  };
+  try {
+    const [suffix, entries] = wanted.runtime === undefined ? ['', await forKubernetes()] : [`-${parts[0]?.name}`, programs];
+    detail('compressing');
+    const file = join(work, 'software.tgz');
+    await writeTar(file, [{ name: `opt/slipway/versions${suffix}`, content: await describeContent(wanted) }, ...entries]);
+    const software = softwareOf(wanted);
     const path = join(softwareDir(), await nameSoftwareFile(software, file));
     await mkdir(softwareDir(), { recursive: true });
     await rename(file, path);

@@ -127,7 +127,7 @@ function softwareStep(wanted) {
   return step({
     name: 'software',
     after: wanted.parts.map(stepName),
-    title: `software for hosts, ${wanted.release.kubernetes} on ${wanted.arch}, in ${softwareDir()}`,
+    title: `software for hosts, ${wanted.runtime ?? wanted.release.kubernetes} on ${wanted.arch}, in ${softwareDir()}`,
     run: (log, detail) => writeSoftwareFile({ ...wanted, log, detail }),
   });
 }

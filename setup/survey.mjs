@@ -14,6 +14,7 @@ import { engineState, imageContent } from './docker-cli.mjs';
 import { loadBalancerContent } from './load-balancer-image.mjs';
 import { machineContent, problemDetector } from './machine-image.mjs';
 import { packagesPresent } from './npm-packages.mjs';
+import { runtimeParts } from './part-runtime.mjs';
 import { isPresent } from './part-sources.mjs';
 import { findPostgresql } from './postgresql.mjs';
 import { findCurrentFile } from './software-file.mjs';
@@ -40,15 +41,15 @@ export const checkout = fileURLToPath(new URL('..', import.meta.url)).replace(/\
  */
 
 /**
- * What `survey` checks. With `hostsArch`, it also checks the software file for hosts of that architecture.
- * @typedef {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'forDemo' | 'kubernetesVersion'> & {hostsArch?: string}} Target
+ * What `survey` checks. With `hostsArch`, it also checks the software file for hosts of that architecture: Kubernetes', or that of `runtime`.
+ * @typedef {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'forDemo' | 'kubernetesVersion'> & {hostsArch?: string, runtime?: string}} Target
  */
 
 /**
  * @param {Target} wanted
  * @returns {Promise<Survey>}
  */
-export async function survey({ only, forDemo, kubernetesVersion, hostsArch }) {
+export async function survey({ only, forDemo, kubernetesVersion, hostsArch, runtime }) {
   const release = releaseOf(kubernetesVersion);
   const engineNeeded = only.has('docker') || only.has('image');
   const [packages, engine] = await Promise.all([
@@ -85,7 +86,7 @@ export async function survey({ only, forDemo, kubernetesVersion, hostsArch }) {
         ready ? isCurrent(haproxyImage, [loadBalancerContent()]) : Promise.resolve(false),
       ])
     : [true, true];
-  const software = hostsArch === undefined ? undefined : await surveySoftware(release, hostsArch);
+  const software = hostsArch === undefined ? undefined : await surveySoftware(release, hostsArch, runtime);
   const described = describeParts([...(machineImage ? [] : parts), ...(software?.missing?.parts ?? [])]);
   return {
     packages,
@@ -118,11 +119,13 @@ export async function survey({ only, forDemo, kubernetesVersion, hostsArch }) {
 /**
  * @param {import('../api/versions.mjs').KubernetesRelease} release
  * @param {string} arch
+ * @param {string | undefined} runtime
  */
-async function surveySoftware(release, arch) {
-  const wanted = { release, arch, parts: softwareParts({ release, arch, ...(await ownParts()) }) };
+async function surveySoftware(release, arch, runtime) {
+  const parts = runtime === undefined ? softwareParts({ release, arch, ...(await ownParts()) }) : runtimeParts(runtime, `linux-${arch}`);
+  const wanted = { release, arch, parts, runtime };
   const path = await findCurrentFile(wanted);
-  const line = { name: 'software for hosts', present: path !== undefined, detail: path ?? `${release.kubernetes}, ${arch}` };
+  const line = { name: 'software for hosts', present: path !== undefined, detail: path ?? `${runtime ?? release.kubernetes}, ${arch}` };
   return { line, missing: path === undefined ? wanted : undefined };
 }
 

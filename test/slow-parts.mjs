@@ -70,6 +70,7 @@ export const slowParts = {
   'hosts-care': full('hosts/patch', 'hosts/certificates', 'hosts/probes', 'hosts/new-address', 'hosts/adopt-kubeadm'),
   'hosts-adopt': full('hosts/adopt-from-backup', 'hosts/release'),
   rotation: full('hosts/rotation', 'rotation'),
+  'hosts-runtime': full('hosts/runtime'),
   'hosts-confined': full('hosts/confined'),
   'hosts-network': full('hosts/egress', 'hosts/jump-host', 'hosts/two-networks'),
   'hosts-endpoint': full('hosts/load-balancer', 'hosts/kube-vip', 'hosts/replace-load-balancer'),

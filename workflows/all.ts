@@ -45,6 +45,7 @@ export { removeMachine, uncordonNode, removeEtcdMember } from './steps/remove-ma
 export { startScheduledPatch } from './cluster/patch-schedule.ts';
 export { takeBackup } from './steps/take-backup.ts';
 export { updateImage } from './steps/update-image.ts';
+export { updateRuntime } from './steps/update-runtime.ts';
 export { updateNodes } from './steps/update-nodes.ts';
 export { upgradeAddons } from './steps/upgrade-addons.ts';
 export { configureMachine } from './steps/configure-machine.ts';

@@ -148,3 +148,7 @@ export class ReinstallError extends FinalError {
 export class EndpointError extends FinalError {
   override readonly name = 'EndpointError';
 }
+
+export class HostRuntimeError extends FinalError {
+  override readonly name = 'HostRuntimeError';
+}

@@ -22,6 +22,7 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import type { Machines, ObservedMachine } from '../seams/machines.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { OwnedByAnotherError } from '../docker/errors.ts';
+import { stageRuntime, switchRuntime } from './change-runtime.ts';
 import { changeImage } from './change-image.ts';
 import { cleanHost } from './clean-host.ts';
 import { HostPowerError, NotInstalledBySlipwayError } from './errors.ts';
@@ -35,6 +36,8 @@ import type { HostSoftware, SoftwareFile } from './software.ts';
 import { discardHost } from '../provisioner/order-hosts.ts';
 import { lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
 import { createHostFirewall } from './firewall.ts';
+import { installRuntimeScript } from '../../domain/hosts/runtime-scripts.ts';
+import type { Runtime } from '../../api/runtime.ts';
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
@@ -77,6 +80,12 @@ export function createHostMachines(
     return { ...file, id: `${file.id}-${installRevision}` };
   };
 
+  const stageOn = async (
+    host: Host,
+    wanted: { readonly runtime: Runtime; readonly onProgress: (doing: string) => void },
+    signal: AbortSignal,
+  ) => stageRuntime(deps, { host, signal }, { ...wanted, architecture: await findArchitecture(runner, host, signal) });
+
   return {
     release,
     setFirewall: createHostFirewall(deps),
@@ -113,7 +122,7 @@ export function createHostMachines(
       const { stdout } = await runOn(host, 'setting up its disks', script, { signal, timeoutMs: disksTimeoutMs });
       return [...stdout.matchAll(/^warning: (.+)$/gm)].map(([, warning]) => `host ${host.name}: ${warning}`);
     },
-    async install({ cluster, allocation, machine, version, needsNft = false, onProgress }, signal) {
+    async install({ cluster, allocation, machine, version, needsNft = false, runtime, onProgress }, signal) {
       const { host, claim } = await requireHostOf(inventory, cluster, machine);
       const { id, read } = await openSoftware(host, { version, onProgress }, signal);
       const holdsEndpoint = claim?.made?.role === 'control-plane' && allocation.onControlPlanes !== undefined;
@@ -140,6 +149,9 @@ export function createHostMachines(
         }
         await runOn(host, what, installScript(), { signal, timeoutMs: importTimeoutMs });
       }
+      if (runtime !== undefined && (await stageOn(host, { runtime, onProgress }, signal))) {
+        await runOn(host, 'installing its runtime', installRuntimeScript, { signal, timeoutMs: installTimeoutMs });
+      }
       await runOn(host, 'starting containerd and the services of a Machine', readyScript, { signal, timeoutMs: installTimeoutMs });
     },
     async stage({ cluster, machine, version, onProgress }, signal) {
@@ -153,6 +165,12 @@ export function createHostMachines(
         await sendTo(host, what, receiveStagedScript({ id }), { signal, input: read() });
       }
       await runOn(host, what, importStagedScript, { signal, timeoutMs: importTimeoutMs });
+    },
+    async stageRuntime(request, signal) {
+      return stageOn((await requireHostOf(inventory, request.cluster, request.machine)).host, request, signal);
+    },
+    async switchRuntime(request, signal) {
+      return switchRuntime(deps, { host: (await requireHostOf(inventory, request.cluster, request.machine)).host, signal }, request);
     },
     async changeImage(request, signal) {
       const { host } = await requireHostOf(inventory, request.cluster, request.machine);

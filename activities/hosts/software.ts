@@ -34,17 +34,24 @@ type Sources = {
   readonly setUp: (flags: readonly string[]) => Promise<string | undefined>;
 };
 
+/** A part of the runtime has its name before its version, as in "runc-v1.5.3". */
+const isRuntime = ({ version }: Software): boolean => !version.startsWith('v');
+
+function flagsFor(software: Software): readonly string[] {
+  return ['--only', 'hosts', isRuntime(software) ? '--runtime' : '--kubernetes-version', software.version, '--arch', software.architecture];
+}
+
 export function createHostSoftware({ folder, findFiles, nameFile, programsOf, setUp }: Sources): HostSoftware {
   const verified = new Set<string>();
   const underWay = new Map<string, Promise<string>>();
 
   const write = async (software: Software): Promise<string> => {
-    const flags = ['--only', 'hosts', '--kubernetes-version', software.version, '--arch', software.architecture];
+    const flags = flagsFor(software);
     const said = await setUp(flags);
     const [path] = findFiles(software, folder);
     if (path !== undefined) return path;
     throw new VersionNotAvailableError(
-      `Kubernetes ${software.version}: ${folder} has no software file for ${software.architecture} hosts, and the worker cannot write it. Nothing was installed. Run: slipway setup ${flags.join(' ')}\nSet-up said: ${said}`,
+      `${isRuntime(software) ? '' : 'Kubernetes '}${software.version}: ${folder} has no software file for ${software.architecture} hosts, and the worker cannot write it. Nothing was installed. Run: slipway setup ${flags.join(' ')}\nSet-up said: ${said}`,
     );
   };
 
@@ -55,7 +62,7 @@ export function createHostSoftware({ folder, findFiles, nameFile, programsOf, se
     const state = `${path} ${size} ${mtimeMs}`;
     if (!verified.has(state) && (await nameFile(software, path)) !== basename(path)) {
       throw new VersionNotAvailableError(
-        `${path} does not match the checksum in its name, so it is incomplete or damaged. Nothing was installed. Copy it again, or delete it and run: slipway setup --only hosts --kubernetes-version ${software.version} --arch ${software.architecture}`,
+        `${path} does not match the checksum in its name, so it is incomplete or damaged. Nothing was installed. Copy it again, or delete it and run: slipway setup ${flagsFor(software).join(' ')}`,
       );
     }
     verified.add(state);

@@ -1,7 +1,7 @@
-import type { Ntp } from '../../api/desired-cluster.ts';
+import { type Ntp, type DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ServerDisks } from '../../domain/hosts/disk-scripts.ts';
 import type { Machine } from '../../domain/state/machine.ts';
-import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
+import { cancellationSignal, reportProgress, type CommandTask, attemptGeneration, reportOutput } from '../runtime/progress.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Images } from '../seams/images.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
@@ -9,10 +9,12 @@ import { machineOf, machineReference, type MachineTask } from './infrastructure-
 import type { BootedImage } from '../../domain/hosts/system/ostree.ts';
 import type { ImageChange, Machines } from '../seams/machines.ts';
 import { onHostQueue } from '../runtime/placement.ts';
+import type { Runtime } from '../../api/runtime.ts';
+import { defined } from '../../api/defined.ts';
 
 type Dependencies = {
   readonly provider: {
-    readonly machines: Pick<Machines, 'setUpNtp' | 'setUpDisks' | 'install' | 'stage' | 'changeImage'>;
+    readonly machines: Pick<Machines, 'setUpNtp' | 'setUpDisks' | 'install' | 'stage' | 'stageRuntime' | 'switchRuntime' | 'changeImage'>;
     readonly images: Pick<Images, 'load' | 'carry'>;
   };
 };
@@ -29,13 +31,22 @@ export function createSoftwareActivities({ provider }: Dependencies) {
       return (await provider.machines.setUpDisks?.({ ...machineOf(task), disks: task.disks }, cancellationSignal())) ?? [];
     },
     /** Installs missing software on a Machine whose host was not made from Slipway's image. */
-    async installSoftware(task: MachineTask & { readonly needsNft?: boolean }): Promise<void> {
+    async installSoftware(task: MachineTask & { readonly needsNft?: boolean; readonly runtime?: Runtime }): Promise<void> {
       const request = { ...machineOf(task), version: task.machine.version, needsNft: task.needsNft === true, onProgress: tellInstalling };
-      await provider.machines.install?.(request, cancellationSignal());
+      await provider.machines.install?.({ ...request, ...defined({ runtime: task.runtime }) }, cancellationSignal());
     },
     /** Copies the software of `version` to a Machine that is to be upgraded in place. Changes nothing that runs there. */
     async stageSoftware(task: MachineTask & { readonly version: string }): Promise<void> {
       await provider.machines.stage?.({ ...machineOf(task), version: task.version, onProgress: tellInstalling }, cancellationSignal());
+    },
+    /** @returns false if the host runs this runtime already */
+    async stageRuntime(task: MachineTask & { readonly runtime: Runtime }): Promise<boolean> {
+      const request = { ...machineOf(task), runtime: task.runtime, onProgress: tellInstalling };
+      return (await provider.machines.stageRuntime?.(request, cancellationSignal())) ?? false;
+    },
+    async switchRuntime(task: MachineTask & CommandTask & { readonly desired: DesiredCluster }): Promise<void> {
+      const change = { desired: task.desired, switched: task.machine, step: task.generation, generation: attemptGeneration(task) };
+      await provider.machines.switchRuntime?.({ ...machineOf(task), ...change, onOutput: reportOutput('runtime') }, cancellationSignal());
     },
     async changeImage(task: MachineTask & ImageChange): Promise<BootedImage> {
       const booted = await provider.machines.changeImage?.({ ...task, ...machineOf(task) }, cancellationSignal());

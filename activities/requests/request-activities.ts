@@ -22,6 +22,7 @@ import { sshTarget } from '../ssh/ssh-target.ts';
 import { type Router, ignoreAway, isOverSsh, toReferredCluster, withRoutes } from '../runtime/placement.ts';
 import { createSshKey } from '../store/ssh-keys.ts';
 import { lendKey } from '../hosts/host-of-machine.ts';
+import { type RunningSoftware, readSoftwareScript, parseSoftware } from '../../domain/version/running-software.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 type MachineReference = SshReach & { readonly name: string; readonly uid: string };
@@ -117,8 +118,31 @@ export function createRequestActivities(
       const result = await runner.run(target, script, { signal: cancellationSignal(), timeoutMs: 15_000 });
       return { sealed: seal(request.recipient, scrub(result.stdout), 'logs') };
     },
+
+    /** Returns the versions that run on each Machine, by its name. */
+    async readSoftware(request: {
+      cluster: ClusterReference;
+      machines: readonly MachineReference[];
+    }): Promise<Record<string, RunningSoftware>> {
+      const signal = cancellationSignal();
+      const read = async (machine: MachineReference): Promise<RunningSoftware> => {
+        try {
+          const target = sshTarget({ cluster: request.cluster.identity, machine });
+          const { stdout } = await runner.run(target, readSoftwareScript, {
+            signal: AbortSignal.any([signal, AbortSignal.timeout(5_000)]),
+            timeoutMs: 5_000,
+          });
+          return { running: parseSoftware(stdout) };
+        } catch (error) {
+          signal.throwIfAborted();
+          return { running: {}, unknown: error instanceof Error ? error.message : String(error) };
+        }
+      };
+      return Object.fromEntries(await Promise.all(request.machines.map(async (machine) => [machine.name, await read(machine)] as const)));
+    },
   };
   return withRoutes(activities, {
+    readSoftware: toReferredCluster,
     readMachineLogs: toReferredCluster,
     admitCluster: toAdmittingHost,
     describeInstallation: async (request, { hasOthers, runOn, countClusters }) =>

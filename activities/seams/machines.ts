@@ -1,12 +1,14 @@
-import type { HostImage, MachineInfrastructure, Ntp } from '../../api/desired-cluster.ts';
+import { type HostImage, type MachineInfrastructure, type Ntp, type DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ServerDisks } from '../../domain/hosts/disk-scripts.ts';
 import type { SshReach } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import type { MachineRole } from '../../domain/state/machine.ts';
+import { type MachineRole, type Machine } from '../../domain/state/machine.ts';
 import type { ClusterScope } from './cluster-scope.ts';
 import type { BootedImage } from '../../domain/hosts/system/ostree.ts';
 import type { HostFate } from '../../domain/steps/host-fate.ts';
 import type { FirewallSettings } from '../../domain/hosts/firewall.ts';
+import type { Runtime } from '../../api/runtime.ts';
+import type { BootstrapOptions } from './bootstrapper.ts';
 
 export type MachineReference = { readonly machine: string; readonly machineUid: string };
 
@@ -68,7 +70,12 @@ export interface Machines {
    */
   readonly install?: (
     request: ClusterScope &
-      MachineReference & { readonly version: string; readonly needsNft?: boolean; readonly onProgress: (doing: string) => void },
+      MachineReference & {
+        readonly version: string;
+        readonly needsNft?: boolean;
+        readonly runtime?: Runtime;
+        readonly onProgress: (doing: string) => void;
+      },
     signal: AbortSignal,
   ) => Promise<void>;
   /** Partitions, formats and mounts a Machine's disks, and returns warnings. Undefined for providers whose Machines are not servers. */
@@ -88,6 +95,12 @@ export interface Machines {
    * whose Machines need no such copy.
    */
   readonly stage?: Machines['install'];
+  /** Copies a runtime to a host. Returns false if the host runs it already. Undefined for providers whose Machines are not servers. */
+  readonly stageRuntime?: (
+    request: ClusterScope & MachineReference & { readonly runtime: Runtime; readonly onProgress: (doing: string) => void },
+    signal: AbortSignal,
+  ) => Promise<boolean>;
+  readonly switchRuntime?: (request: ClusterScope & MachineReference & RuntimeSwitch, signal: AbortSignal) => Promise<void>;
   /** Returns what the host runs afterwards. Undefined for providers whose Machines are not servers. */
   readonly changeImage?: (request: ClusterScope & MachineReference & ImageChange, signal: AbortSignal) => Promise<BootedImage | undefined>;
   /**
@@ -118,3 +131,12 @@ export interface Machines {
   /** Yields a cluster each time one of its machines stops running. Undefined for providers that cannot report this. */
   readonly ends?: (signal: AbortSignal) => AsyncIterable<Pick<ClusterIdentity, 'name' | 'uid'>>;
 }
+
+/** `step` names the change on the host, and a higher `generation` runs it again after a failure. */
+export type RuntimeSwitch = {
+  readonly desired: DesiredCluster;
+  readonly switched: Machine;
+  readonly step: number;
+  readonly generation: number;
+  readonly onOutput: BootstrapOptions['onOutput'];
+};

@@ -68,6 +68,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['remediation'], kind: 'RemediationPolicy', field: 'spec', effect: 'record' },
   { path: ['egress'], kind: 'ClusterEgress', field: 'spec', effect: 'nodes' },
   { path: ['rotateKeys'], kind: 'ClusterSafeguards', field: 'spec.rotateKeys', effect: 'nodes' },
+  { path: ['runtime'], kind: 'ClusterSafeguards', field: 'spec.runtime', effect: 'nodes' },
   { path: ['firewall'], kind: 'ClusterSafeguards', field: 'spec.firewall', effect: 'nodes' },
   { path: ['trustedNetworks'], kind: 'ClusterSafeguards', field: 'spec.trustedNetworks', effect: 'nodes' },
   { path: ['apiNetworks'], kind: 'ClusterSafeguards', field: 'spec.apiNetworks', effect: 'nodes' },

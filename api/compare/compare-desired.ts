@@ -132,6 +132,7 @@ const viewCluster = (
     egress,
     firewall,
     rotateKeys = {},
+    runtime = {},
     oidc,
     ...fields
   }: DesiredCluster,
@@ -144,6 +145,7 @@ const viewCluster = (
   ...selectProvided(pki),
   remediation: viewPolicy(remediation),
   rotateKeys,
+  runtime,
   firewall: firewall !== undefined && firewall.isOff !== true,
   ...defined({ trustedNetworks: firewall?.trustedNetworks, apiNetworks: firewall?.apiNetworks }),
   // Shows the certificates as a secret, because their text would fill the screen.

@@ -201,6 +201,7 @@ const convertSafeguards = (resources: readonly Resource[]): Pick<DesiredControlP
     trustedNetworks: _trusted,
     apiNetworks: _api,
     rotateKeys: _keys,
+    runtime: _runtime,
     ...chosen
   } = spec;
   return withoutEmpty({ safeguards: defined(chosen), secretsKey });
@@ -289,6 +290,7 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     ...convertAutoscaler(resources),
     ...defined({ egress: convertEgress(resources), firewall: convertFirewall(resources) }),
     ...withoutEmpty({ rotateKeys: defined(findResource(resources, 'ClusterSafeguards')?.manifest?.spec.rotateKeys ?? {}) }),
+    ...withoutEmpty({ runtime: defined(findResource(resources, 'ClusterSafeguards')?.manifest?.spec.runtime ?? {}) }),
     ...defined({ oidc: convertLogin(resources), mirror: convertMirror(resources) }),
     ...withoutEmpty({ checks: sortedByName(resources, 'ClusterCheck').map(convertCheck) }),
     ...withoutEmpty({ drainRules: sortedByName(resources, 'MachineDrainRule').map(convertDrainRule) }),

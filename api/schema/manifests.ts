@@ -38,6 +38,12 @@ const rotations = (what: string) =>
   integer({ min: 0, max: 1000, expected: 'use a number from 0 to 1000' })
     .optional()
     .meta({ description: `A higher number replaces ${what}.`, default: 0 });
+const release = (of: string) =>
+  z
+    .string()
+    .regex(/^(v\d{1,4}\.\d{1,4}\.\d{1,4}|default)$/, 'use a release such as v1.2.3, or default')
+    .optional()
+    .meta({ description: `The release of ${of}.`, default: 'default' });
 const networks = list(text(checkAnyCidr), { max: 256 }).optional();
 
 /** Schema of Slipway's ClusterSafeguards kind, which switches security settings. In an existing cluster, omitted ones stay as they are. */
@@ -74,6 +80,13 @@ const clusterSafeguardsSchema = object({
     })
       .optional()
       .describe('Replaces keys in place, as after a leak. A number that is left out stays as it is.'),
+    runtime: object({
+      containerd: release('containerd 2').refine((given) => !/^v[01]\./.test(given ?? ''), 'use containerd v2.0.0 or later'),
+      runc: release('runc'),
+      cniPlugins: release('the CNI plugins'),
+    })
+      .optional()
+      .describe('Gives hosts these releases in place, as after a CVE. One that is left out stays as it is.'),
     firewall: z.boolean().optional().meta({
       description: "On hosts, VXLAN, etcd and the kubelet answer only the cluster's Machines and Pods, and `trustedNetworks`.",
       default: true,

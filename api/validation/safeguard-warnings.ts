@@ -62,6 +62,9 @@ export const findCancelledSafeguards = (resources: readonly Resource[], cluster:
     ...idle.map((name) =>
       problemAt(document, ['spec', name], notUsed(isOnHosts ? 'firewall is false' : 'only hosts have a firewall', 'leave it out')),
     ),
+    ...(spec?.runtime === undefined || isOnHosts
+      ? []
+      : [problemAt(document, ['spec', 'runtime'], notUsed("Machines in Docker have their image's runtime", 'leave it out'))]),
     ...cancelled('auditLog', hasOwnLog, "the API server's own audit arguments replace the policy and the log of this safeguard"),
     ...cancelled(
       'networkPolicies',

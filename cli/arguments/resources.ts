@@ -1,9 +1,9 @@
 import { UsageError } from '../../client/errors.ts';
 
-export type ResourceKind = 'cluster' | 'machine' | 'operation' | 'remediation' | 'breakfix' | 'kubeconfig' | 'fleet';
+export type ResourceKind = 'cluster' | 'machine' | 'operation' | 'remediation' | 'breakfix' | 'kubeconfig' | 'software' | 'fleet';
 
 export function pluralOf(kind: ResourceKind): string {
-  return kind === 'kubeconfig' || kind === 'breakfix' ? kind : `${kind}s`;
+  return kind === 'kubeconfig' || kind === 'breakfix' || kind === 'software' ? kind : `${kind}s`;
 }
 
 export type ResourceArgument<Kind extends ResourceKind> = { readonly kind: Kind; readonly names: readonly string[] };
@@ -19,6 +19,7 @@ const spellings: Readonly<Record<ResourceKind, readonly string[]>> = {
   remediation: ['remediation', 'remediations'],
   breakfix: ['breakfix', 'breakfixes'],
   kubeconfig: ['kubeconfig'],
+  software: ['software'],
   fleet: ['fleet', 'fleets'],
 };
 

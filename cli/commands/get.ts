@@ -24,10 +24,10 @@ type GetFlags = KubeconfigFlags & {
 export function register(command: Command): void {
   command
     .description(
-      'Lists clusters, machines, operations, remediations of unhealthy machines, or machines in breakfix,\n' +
+      'Lists clusters, machines, operations, remediations of unhealthy machines, machines in breakfix, or the versions that machines run,\n' +
         "or prints a cluster's kubeconfig. Accepts singular and plural, short names (cl, ma, op) and KIND/NAME.",
     )
-    .argument('<kind>', 'clusters, machines, operations, remediations, breakfix or kubeconfig; or KIND/NAME')
+    .argument('<kind>', 'clusters, machines, operations, remediations, breakfix, software or kubeconfig; or KIND/NAME')
     .argument('[names...]', 'list only the objects with these names')
     .addOption(outputOption(outputFormats))
     .option('--no-headers', 'tables: leave out the header line')
@@ -55,7 +55,7 @@ export function register(command: Command): void {
     .action(async (first: string, rest: readonly string[], flags: GetFlags) => {
       const { kind, names } = parseResources(
         [first, ...rest],
-        ['cluster', 'machine', 'operation', 'remediation', 'breakfix', 'kubeconfig'],
+        ['cluster', 'machine', 'operation', 'remediation', 'breakfix', 'software', 'kubeconfig'],
       );
       if (kind === 'kubeconfig') refuseFlags(flags, listFlags, 'does not apply to kubeconfig');
       else refuseFlags(flags, kubeconfigFlags, 'applies only to kubeconfig');
@@ -67,6 +67,11 @@ export function register(command: Command): void {
         });
       }
       if (kind === 'kubeconfig') return (await import('../kubeconfig/get-kubeconfig.ts')).writeKubeconfig(names, flags);
+      if (kind === 'software') {
+        refuseFlags(flags, ['selector', 'watch', 'timeout', 'blocked'], 'does not apply to software');
+        const { listSoftware } = await import('../get/list-software.ts');
+        return listSoftware(flags.cluster === undefined ? names : [flags.cluster], flags);
+      }
       if (flags.timeout !== undefined && flags.watch !== true) throw new UsageError({ what: '--timeout needs --watch' });
       if (flags.blocked === true && kind !== 'operation') throw new UsageError({ what: '--blocked applies only to operations' });
       if (kind !== 'cluster' || names.length > 0) refuseFlags(flags, ['selector'], 'applies only to clusters, and not together with names');

@@ -23,6 +23,7 @@ import { observeCarriers } from './observe-carriers.ts';
 import { observeCluster } from '../../client/read/observe-cluster.ts';
 import { allWaits } from './waiting-next.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { observeSoftware } from '../get/list-software.ts';
 
 /** Prints a cluster with its current observed state and running operations. */
 export async function describeCluster(asked: {
@@ -33,7 +34,7 @@ export async function describeCluster(asked: {
   readonly grouping: boolean;
 }): Promise<void> {
   const { name, output, showConditions, grouping } = asked;
-  const [seen, observation, backups, carriers] = await withTemporal(async (session) => {
+  const [seen, observation, backups, carriers, software] = await withTemporal(async (session) => {
     const fetched = await fetchProgress(session, name);
     const { state } = fetched;
     return [
@@ -42,12 +43,16 @@ export async function describeCluster(asked: {
         observeCluster(session, state, { addons: addonsOf(state) }),
         observeBackups(session, state.identity),
         observeCarriers(session, state),
+        observeSoftware(session, state),
       ])),
     ] as const;
   });
   const progress = { ...seen, infrastructure: observation.machines, apiAnswers: observation.apiServer.known, backups };
   const all = clusterConditions(progress.state, observation);
-  const conditions = { ...all, conditions: [...all.conditions, ...windowConditions(progress.state, progress.at), ...carriers] };
+  const conditions = {
+    ...all,
+    conditions: [...all.conditions, ...windowConditions(progress.state, progress.at), ...carriers, ...software],
+  };
   const addons = addonConditions(progress.state, observation);
   if (output === 'json' || output === 'yaml') {
     return writeValue(

@@ -11,7 +11,7 @@ import { pluralOf, type ResourceKind, clusterOfOperation } from '../arguments/re
 export type View = ClusterView | MachineView | OperationView | RemediationView | BreakfixView;
 
 export type ViewQuestion = {
-  readonly kind: Exclude<ResourceKind, 'kubeconfig' | 'fleet'>;
+  readonly kind: Exclude<ResourceKind, 'kubeconfig' | 'software' | 'fleet'>;
   /** Names of the requested objects; empty: all objects. */
   readonly names: readonly string[];
   /** Limits Machines and operations to those of the cluster with this name; undefined: all clusters. */

@@ -21,6 +21,7 @@ const alwaysShown: ReadonlySet<string> = new Set([
   'LoadBalancerComplete',
   'HostsAnswer',
   'PortsClosed',
+  'SoftwareCurrent',
   'ProbesSucceed',
 ]);
 

@@ -18,7 +18,10 @@ const ofWorkers: readonly SafeguardName[] = ['kubeletServingCertificates', 'priv
  * therefore never replaces a Machine.
  * @param current specification of the cluster; undefined if it does not exist yet
  */
-export function settleSafeguards({ firewall: asked, ...manifest }: DesiredCluster, current?: DesiredCluster): DesiredCluster {
+export function settleSafeguards(
+  { firewall: asked, runtime: named, ...manifest }: DesiredCluster,
+  current?: DesiredCluster,
+): DesiredCluster {
   const { safeguards: chosen = {}, secretsKey: chosenKey, ...controlPlane } = manifest.controlPlane;
   const usual = (name: SafeguardName): boolean =>
     current === undefined
@@ -32,8 +35,10 @@ export function settleSafeguards({ firewall: asked, ...manifest }: DesiredCluste
   const seed = Math.max(seedOf(before ?? 0), seedOf(number ?? 0), countRotations(rotateKeys, 'secrets'));
   const secretsKey = number && (number % KEYS_PER_SEED) + seed * KEYS_PER_SEED;
   const firewall = asked ?? (current === undefined ? {} : current.firewall);
+  const releases = Object.entries({ ...current?.runtime, ...named }).filter(([, release]) => release !== 'default');
   return {
     ...manifest,
+    ...(releases.length > 0 && controlPlane.infrastructure.ssh !== undefined && { runtime: Object.fromEntries(releases) }),
     ...(firewall !== undefined && firewall.isOff !== true && controlPlane.infrastructure.ssh !== undefined && { firewall }),
     ...withoutEmpty({ rotateKeys }),
     controlPlane: { ...controlPlane, ...switchedOn(on), ...withoutEmpty({ secretsKey }) },

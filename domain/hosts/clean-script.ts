@@ -9,6 +9,7 @@ import { removeNtpServers } from './ntp-scripts.ts';
 import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from './pod-networks.ts';
 import { dropAddress } from '../kubeadm/virtual-address.ts';
 import { removeFirewallScript } from './firewall-scripts.ts';
+import { keptRuntime } from './runtime-scripts.ts';
 
 /** Pattern for the Kubernetes processes that must be gone from a cleaned host. The kernel stores only 15 characters of a name. */
 const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');
@@ -83,6 +84,7 @@ ${cleanEgress}
 ${removeFirewallScript}
 ${restoreContainerd}
 ${removeClusterKeyScript(user)}
+[ ! -d ${keptRuntime} ] || rm -f ${softwarePath}
 find /var/lib/slipway -mindepth 1 -maxdepth 1 ! -path ${hostFolder} -exec rm -rf {} +
 find ${hostFolder} -mindepth 1 ! -path ${softwarePath} ! -name clean.lock -exec rm -rf {} +
 ${verify}

@@ -11,7 +11,7 @@ export const runtimeFolder = '/opt/slipway/bin';
 const configTemplate = '"$usr/lib/slipway/containerd.toml"';
 /**
  * Marker file that exists while Slipway's containerd configuration replaces the host's own. Once containerd has started with Slipway's
- * configuration, the file contains a copy of it.
+ * configuration, the file contains a copy of what Slipway has written.
  */
 const appliedConfig = `${hostFolder}/containerd.toml`;
 
@@ -39,7 +39,8 @@ const hasOwnUnit = `grep -qsF 'ExecStart=${runtimeFolder}/' ${unit}`;
 /**
  * Moves the host's unit and configuration of containerd aside, and starts Slipway's containerd. Idempotent. Passes the cgroup driver to the
  * kubelet as a flag, because older kubelets do not ask containerd for it. On a host that is itself a container, disables AppArmor and restricts OOM
- * scores, because the host lacks the privileges for them.
+ * scores, because the host lacks the privileges for them. A configuration that the owner has changed since stays, except for
+ * Slipway's sandbox image.
  */
 export const configureContainerd = `${findUsr}
 driver=cgroupfs systemd=false
@@ -60,10 +61,13 @@ if [ "$wanted" != "$(cat ${appliedConfig})" ] || [ "$running" != ${runtimeFolder
   printf '%s\\n' ${quote(unitText)} >${unit}
   if $contained; then sed -i -E '/^(Limit|OOMScoreAdjust)/d' ${unit}; fi
   chmod 0644 ${unit}
-  printf '%s\\n' "$wanted" >${config}
+  if [ -s ${appliedConfig} ] && [ -s ${config} ] && ! cmp -s ${config} ${appliedConfig} && [ "$wanted" != "$(cat ${config})" ]; then
+    pause() { grep -oE '[^"]+/pause:[^"]+'; }
+    sed -i "s|$(pause <${appliedConfig})|$(echo "$wanted" | pause)|" ${config}
+  else printf '%s\\n' "$wanted" >${config}; fi
   systemctl daemon-reload
   systemctl restart containerd
-  cp ${config} ${appliedConfig}
+  printf '%s\\n' "$wanted" >${appliedConfig}
 fi`;
 
 /**

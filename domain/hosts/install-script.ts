@@ -10,6 +10,7 @@ import { hostFolder, softwarePath } from './machine-scripts.ts';
 import { setNetworksAside } from './pod-networks.ts';
 import { lookForTools } from './system/linux.ts';
 import { findUsr, relocatePaths } from './system/read-only-usr.ts';
+import { unpackKeptRuntime } from './runtime-scripts.ts';
 
 /** Commands that a Machine needs. A missing one means that its package must be installed. */
 export const machineTools = [
@@ -95,6 +96,7 @@ const filesWithPaths = [
 export function installScript(): string {
   return `set -eu
 mkdir -p /opt/cni/bin /etc/cni/net.d /etc/kubernetes/manifests
+${unpackKeptRuntime}
 ${linkPrograms}
 printf 'overlay\\nbr_netfilter\\n' >/etc/modules-load.d/slipway.conf
 modprobe -a overlay br_netfilter 2>/dev/null || true

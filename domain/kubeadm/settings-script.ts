@@ -87,17 +87,20 @@ type FileChange = {
   readonly restarted: readonly (StaticPod | 'kubelet')[];
   /** Paths of the files to put back after a failure. */
   readonly touched: readonly string[];
+  /** A command that prints further such paths, which have no spaces. */
+  readonly findTouched?: string;
   /** True if the Machine first gives up the endpoint's address. */
   readonly handsOver: boolean;
   readonly notes?: readonly string[];
   readonly files: readonly string[];
   readonly whileDown?: readonly string[];
+  readonly afterPutBack?: readonly string[];
   readonly afterwards: readonly string[];
 };
 
 /** Returns a script that changes files and restarts programs. It exits with `restoredExitCode` if it had to put the former files back. */
 export function changeOrRestore(on: Pick<SettingsChange, 'desired' | 'machine'>, change: FileChange): string {
-  const { restarted, touched, handsOver, notes = [], files, whileDown = [], afterwards } = change;
+  const { restarted, touched, handsOver, notes = [], files, whileDown = [], afterPutBack = [], afterwards, findTouched } = change;
   const pods = restarted.filter((name) => name !== 'kubelet');
   const ifRestarting = (...commands: readonly string[]): readonly string[] => (restarted.length === 0 ? [] : commands);
   return [
@@ -110,7 +113,8 @@ export function changeOrRestore(on: Pick<SettingsChange, 'desired' | 'machine'>,
     ...ifRestarting('systemctl stop kubelet'),
     // Saved files are left only if a power failure has interrupted an earlier run.
     '[ ! -d before ] || { put_back; rm -rf before; }',
-    `save ${touched.map(quote).join(' ')}`,
+    ...(findTouched === undefined ? [] : [`found=$(${findTouched})`, '# shellcheck disable=SC2086']),
+    `save ${touched.map(quote).join(' ')}${findTouched === undefined ? '' : ' $found'}`,
     ...notes,
     'set +e; (set -e',
     ...files,
@@ -124,6 +128,7 @@ export function changeOrRestore(on: Pick<SettingsChange, 'desired' | 'machine'>,
     'echo "[slipway] Restoring the former settings"',
     ...ifRestarting('systemctl stop kubelet'),
     'put_back',
+    ...afterPutBack,
     ...ifRestarting('end_pods', 'come_back'),
     `status=${restoredExitCode}`,
     'fi',

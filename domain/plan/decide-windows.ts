@@ -88,11 +88,11 @@ function nextClusterSteps(state: ClusterState, ahead: readonly PlannedStep[] | u
     : [{ subject: operation.id, ofClusterSteps: true, estimate: estimateSteps(state, owner, [...new Set(kinds)]) }];
 }
 
-/** Returns the operation's next UpdateImage step if it needs a window. A Machine that the operation has created needs none. */
+/** Returns the operation's next update of a host if it needs a window. A Machine that the operation has created needs none. */
 function nextImage(state: ClusterState, operation: Operation): readonly WindowWork[] {
-  const machine = nextImageUpdate(state, operation)?.machine;
+  const { machine, kind = 'UpdateImage' } = nextImageUpdate(state, operation) ?? {};
   if (machine === undefined || isMadeBy(operation, machine) || pauseOf(state, ownerOf(machine)) !== undefined) return [];
-  return nextStep(state, operation, { kind: 'UpdateImage', owner: ownerOf(machine), machine: machine.name });
+  return nextStep(state, operation, { kind, owner: ownerOf(machine), machine: machine.name });
 }
 
 function isToRollOut(state: ClusterState, owner: Owner): boolean {

@@ -21,15 +21,18 @@ export function planPatch(state: ClusterState, operation: Operation, facts: Plan
   return [planNextHost(state, facts, machinesToPatch(state, operation)[0], { kind: 'PatchMachine', purpose: 'maintenance', reasons: [] })];
 }
 
-/** Plans the operation's next UpdateImage step. */
+/** Plans the operation's next update of a host's image or runtime. */
 export function planImageUpdate(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
-  const { machine, commit = '' } = nextImageUpdate(state, operation) ?? {};
-  if (machine === undefined) return [];
+  const update = nextImageUpdate(state, operation);
+  if (update === undefined) return [];
+  const { machine, kind, brings } = update;
   const held = findHold(state, { purpose: 'image', owner: ownerOf(machine), operation });
   // A scale or a remediation does not wait for the end of a pause.
   if (held !== undefined) return held.cause?.type === 'pause' && isMadeBy(operation, machine) ? [] : [{ start: [], waiting: [held] }];
-  const reasons = [`image ${shortCommit(machine.hostImage)} → ${shortCommit(commit)}`];
-  return [planNextHost(state, facts, machine, { kind: 'UpdateImage', purpose: 'image', brings: commit, reasons })];
+  const reasons = [
+    kind === 'UpdateImage' ? `image ${shortCommit(machine.hostImage)} → ${shortCommit(brings)}` : brings || "Slipway's default runtime",
+  ];
+  return [planNextHost(state, facts, machine, { kind, purpose: 'image', brings, reasons })];
 }
 
 /** A host is updated once no other step runs and the control plane is healthy. */

@@ -31,16 +31,16 @@ export function atVersions(desired: DesiredCluster, version: string): DesiredClu
   return { ...desired, controlPlane: { ...desired.controlPlane, version }, machineDeployments };
 }
 
-/** Returns the specification of a cluster that is recovered under its own name. It keeps its endpoint and its rotated keys. */
+/** Returns the specification of a cluster that is recovered under its own name. It keeps its endpoint, runtime and rotated keys. */
 export function restoredSpecification(
-  { endpoint, rotateKeys, controlPlane: { secretsKey = 0 } }: DesiredCluster,
+  { endpoint, rotateKeys, runtime, controlPlane: { secretsKey = 0 } }: DesiredCluster,
   backup: Restorable,
 ): DesiredCluster {
   const { endpoint: _former, controlPlane, ...rest } = atVersions(backup.desired, backup.kubernetesVersion);
   const hasNewSeed = controlPlane.secretsKey !== undefined && seedOf(secretsKey) > seedOf(controlPlane.secretsKey);
   const desired = {
     ...rest,
-    ...defined({ endpoint, rotateKeys }),
+    ...defined({ endpoint, rotateKeys, runtime }),
     controlPlane: hasNewSeed ? { ...controlPlane, secretsKey } : controlPlane,
   };
   return isReachedAtMachine(desired) ? { ...desired, controlPlane: { ...desired.controlPlane, replicas: 1 } } : desired;

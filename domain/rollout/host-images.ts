@@ -5,20 +5,30 @@ import type { Operation } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { findOwner, ownerOf } from '../state/owner.ts';
 import { touchesOwner } from '../state/scope.ts';
+import { describeRuntime } from '../../api/runtime.ts';
 
-/** A Machine whose host should run the image `commit` and is not known to. */
-export type ImageUpdate = { readonly machine: Machine; readonly commit: string };
+/** A Machine whose host should run another image or runtime, and is not known to. `brings` is a commit, or a runtime's releases. */
+export type ImageUpdate = { readonly machine: Machine; readonly kind: 'UpdateImage' | 'UpdateRuntime'; readonly brings: string };
 
-const rank = ({ role, hostImage }: Machine): number => (role === 'worker' ? 0 : 2) + (hostImage === undefined ? 0 : 1);
+/** What a Machine records as its runtime from the start of an update until that has succeeded. */
+export const unknownRuntime = 'unknown';
 
-/** Returns all outstanding updates of hosts' images in their order: workers first, and among them those whose update has begun. */
+const hasBegun = ({ machine, kind }: ImageUpdate): boolean =>
+  kind === 'UpdateImage' ? machine.hostImage === undefined : machine.runtime === unknownRuntime;
+const rank = (update: ImageUpdate): number => (update.machine.role === 'worker' ? 0 : 2) + (hasBegun(update) ? 0 : 1);
+
+/** Returns all outstanding updates of hosts in their order: workers first, and among them those whose update has begun. */
 export function listImageUpdates({ desired, machines }: ClusterState): readonly ImageUpdate[] {
+  const runtime = describeRuntime(desired.runtime);
   return machines
-    .flatMap((machine) => {
+    .flatMap((machine): readonly ImageUpdate[] => {
       const commit = findOwner(desired, machine)?.hostImage?.commit;
-      return commit === undefined || commit === machine.hostImage || !isStaying(machine) ? [] : [{ machine, commit }];
+      if (!isStaying(machine)) return [];
+      if (commit !== undefined && commit !== machine.hostImage) return [{ machine, kind: 'UpdateImage', brings: commit }];
+      const isCurrent = machine.infrastructure.ssh === undefined || runtime === (machine.runtime ?? '');
+      return isCurrent ? [] : [{ machine, kind: 'UpdateRuntime', brings: runtime }];
     })
-    .toSorted((a, b) => rank(a.machine) - rank(b.machine));
+    .toSorted((a, b) => rank(a) - rank(b));
 }
 
 /**
@@ -27,14 +37,14 @@ export function listImageUpdates({ desired, machines }: ClusterState): readonly 
  */
 export function nextImageUpdate(state: ClusterState, operation: Operation): ImageUpdate | undefined {
   const updates = listImageUpdates(state);
-  const failed = updates.filter(({ machine, commit }) => machine.failedImage === commit);
+  const failed = updates.filter(({ machine, brings }) => machine.failedImage === brings);
   const updatesAll = hasStage(operation, 'images of all hosts');
   return updates.find((update) => {
-    const { machine, commit } = update;
+    const { machine, brings } = update;
     const owner = ownerOf(machine);
     if (!touchesOwner(operation.scope, owner) || operationOfOwner(state, owner)?.id !== operation.id) return false;
     if (!updatesAll && !isMadeBy(operation, machine)) return false;
-    return failed.includes(update) || failed.every((other) => other.commit !== commit);
+    return failed.includes(update) || failed.every((other) => other.brings !== brings);
   });
 }
 

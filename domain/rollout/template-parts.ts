@@ -11,7 +11,7 @@ import { templateHash } from './machine-template.ts';
 
 type Owner = DesiredControlPlane | DesiredMachineDeployment;
 
-const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+export const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 export type StaticPod = (typeof staticPods)[number];
 
 /** The parts that can change in place. So can files, whose parts are named by their paths. */

@@ -88,7 +88,9 @@ export type Machine = SshReach & {
   readonly patchEndedAt?: number;
   /** The ostree commit that the Machine's host runs. Undefined if it is unknown, or the host does not use ostree. */
   readonly hostImage?: string;
-  /** The commit that the last update of the host's image has failed with. */
+  /** The releases from the manifest that the host runs, as `describeRuntime` writes them. Undefined: none. */
+  readonly runtime?: string;
+  /** The commit or the runtime that the last update of the host has failed with. */
   readonly failedImage?: string;
   /** When Slipway last installed the host's system anew, before the Machine got it (epoch milliseconds). */
   readonly reinstalledAt?: number;

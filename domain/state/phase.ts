@@ -84,6 +84,8 @@ type Upgrading =
   | 'install updates'
   | 'reboot'
   | 'Node back'
+  | 'copy runtime'
+  | 'change runtime'
   | 'download image'
   | 'deploy image'
   | 'boot image once'

@@ -38,6 +38,7 @@ export type StepKind =
   | 'RestartMachine'
   | 'PatchMachine'
   | 'UpdateImage'
+  | 'UpdateRuntime'
   | 'RenewCertificates'
   | 'DefragmentEtcd'
   | 'RemoveEtcdMember'

@@ -130,6 +130,7 @@ function unpublished(state: ClusterState): readonly string[] {
 }
 
 function behindImage(state: ClusterState): readonly string[] {
-  const { length } = listImageUpdates(state);
-  return length === 0 ? [] : [`the image of ${length} ${length === 1 ? 'host' : 'hosts'} is not updated yet`];
+  return [...Map.groupBy(listImageUpdates(state), ({ kind }) => (kind === 'UpdateImage' ? 'image' : 'runtime'))].map(
+    ([what, { length }]) => `the ${what} of ${length} ${length === 1 ? 'host' : 'hosts'} is not updated yet`,
+  );
 }

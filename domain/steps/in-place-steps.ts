@@ -7,7 +7,7 @@ import { runningSteps } from '../state/plan-parts.ts';
 import type { Step } from '../state/step.ts';
 import { defineStep } from './define-step.ts';
 import { drainInput, isLeaving, machineOfStep, machineInput } from './machine-inputs.ts';
-import { recordImage, recordImageStart, recordPatchEnd, passHost, recordPatchStart } from './record-patch.ts';
+import { recordImage, recordImageStart, recordPatchEnd, passHost, recordPatchStart, recordRuntimeStart } from './record-patch.ts';
 import { recordUpgradeStarted, recordConfigured, recordSettingsStopped, recordUpgradeStopped, recordUpgraded } from './record-upgrade.ts';
 import { isOff } from '../state/lost-machines.ts';
 import { isStaying } from '../state/machine.ts';
@@ -15,6 +15,7 @@ import { machinesToPatch, openPatch } from '../state/patch.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
 import { probesToCure } from '../signals/signals.ts';
 import { recordRestart, recordRestartOfLeaving } from '../state/record-remediation.ts';
+import { describeRuntime } from '../../api/runtime.ts';
 
 /** Steps that work on a Machine which stays. */
 
@@ -154,6 +155,26 @@ export const updateImageStep = defineStep({
     stopped: (state, step, _outcome, now) => recordImage(recordPatchEnd(state, step, now), step),
   },
   isObsolete: (state, step) => isLeaving(state, step) || wantedImage(state, step)?.commit !== step.brings,
+});
+
+export const updateRuntimeStep = defineStep({
+  id: 'machine/*/runtime',
+  workflow: 'updateRuntime',
+  shown: { mark: '~', plan: 'drain, change the runtime, restart all containers', progress: 'update runtime', history: 'update runtime' },
+  onMachine: 'host update',
+  disturbs: 'API',
+  destroys: 'nothing',
+  skippable: drainPhases,
+  inPlan: 'listed',
+  takes: { minutes: 5, orDays: true },
+  sees: 'control planes',
+  input: drainInput,
+  record: {
+    started: recordRuntimeStart,
+    done: (state, step, _result, now) => recordImage(recordPatchEnd(state, step, now), step),
+    stopped: (state, step, _outcome, now) => recordImage(recordPatchEnd(state, step, now), step),
+  },
+  isObsolete: (state, step) => isLeaving(state, step) || describeRuntime(state.desired.runtime) !== step.brings,
 });
 
 function wantedImage(state: ClusterState, step: Pick<Step, 'machine'>): HostImage | undefined {

@@ -4,6 +4,7 @@ import { isGivenUp } from '../state/remediation.ts';
 import type { Step } from '../state/step.ts';
 import { defineStep } from './define-step.ts';
 import { isLeaving, newMachineInput } from './machine-inputs.ts';
+import { recordProvisionStart } from './record-patch.ts';
 
 /** Steps that make a Machine and its Node. */
 
@@ -19,7 +20,7 @@ export const provisionMachineStep = defineStep({
   takes: { minutes: 5 },
   sees: 'control planes',
   input: newMachineInput,
-  record: {},
+  record: { started: recordProvisionStart },
   isObsolete: isAbandoned,
 });
 

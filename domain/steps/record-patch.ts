@@ -2,6 +2,9 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { openPatch } from '../state/patch.ts';
 import type { Step } from '../state/step.ts';
 import { changeMachine, withOperation } from '../state/update-state.ts';
+import type { Machine } from '../state/machine.ts';
+import { unknownRuntime } from '../rollout/host-images.ts';
+import { describeRuntime } from '../../api/runtime.ts';
 
 /** Records on the Machine that the update of its host has ended, and whether the step has uncordoned the Node. */
 export function recordPatchEnd(state: ClusterState, step: Step, now: number): ClusterState {
@@ -13,9 +16,27 @@ export function recordPatchEnd(state: ClusterState, step: Step, now: number): Cl
   return isUncordoned || isProjected ? recordUncordoned(ended, step.machine) : ended;
 }
 
-export function recordImage(state: ClusterState, { machine: name, brings = '', state: end }: Step): ClusterState {
+export function recordImage(state: ClusterState, { kind, machine: name, brings = '', state: end }: Step): ClusterState {
   if (end === 'Blocked') return changeMachine(state, name, (machine) => ({ ...machine, failedImage: brings }));
-  return end === 'Done' ? changeMachine(state, name, ({ failedImage: _before, ...machine }) => ({ ...machine, hostImage: brings })) : state;
+  if (end !== 'Done') return state;
+  return changeMachine(state, name, ({ failedImage: _before, ...machine }) =>
+    kind === 'UpdateImage' ? { ...machine, hostImage: brings } : withRuntime(machine, brings),
+  );
+}
+
+const withRuntime = ({ runtime: _before, ...machine }: Machine, runtime: string): Machine => ({
+  ...machine,
+  ...(runtime !== '' && { runtime }),
+});
+
+export function recordRuntimeStart(state: ClusterState, { machine: name }: Pick<Step, 'machine'>): ClusterState {
+  return changeMachine(state, name, (machine) => ({ ...machine, runtime: unknownRuntime, cordonedForPatch: true }));
+}
+
+/** Records that a new Machine's host gets the manifest's runtime with its software. */
+export function recordProvisionStart(state: ClusterState, { machine: name }: Pick<Step, 'machine'>): ClusterState {
+  const { runtime } = state.desired;
+  return runtime === undefined ? state : changeMachine(state, name, (machine) => withRuntime(machine, describeRuntime(runtime)));
 }
 
 /** Records that a host's update may cordon the Node. */

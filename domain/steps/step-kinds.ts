@@ -13,7 +13,14 @@ import {
   renewCertificatesStep,
 } from './cluster-steps.ts';
 import { type MachineWork, type StepDefinition, machineWork } from './define-step.ts';
-import { patchMachineStep, restartMachineStep, updateImageStep, upgradeMachineStep, configureMachineStep } from './in-place-steps.ts';
+import {
+  patchMachineStep,
+  restartMachineStep,
+  updateImageStep,
+  upgradeMachineStep,
+  configureMachineStep,
+  updateRuntimeStep,
+} from './in-place-steps.ts';
 import {
   initControlPlaneStep,
   joinControlPlaneStep,
@@ -52,6 +59,7 @@ const definitions = {
   CloseEndpoints: closeEndpointsStep,
   PatchMachine: patchMachineStep,
   UpdateImage: updateImageStep,
+  UpdateRuntime: updateRuntimeStep,
   UploadConfig: uploadConfigStep,
   UpdateNodes: updateNodesStep,
   ConfigureDetector: configureDetectorStep,

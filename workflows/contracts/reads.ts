@@ -22,6 +22,7 @@ const reads = [
   'readHistory',
   'readMachineLogs',
   'readRevisions',
+  'readSoftware',
   'renderOidcKubeconfig',
   'showBackupSchedule',
   'showPatchSchedule',

@@ -38,6 +38,14 @@ const withOwnAddresses = {
     const { cluster, addons } = await findCluster(request.cluster.identity.name);
     return requests.observeCluster({ cluster, data: request.data === true, ...(request.addons && { addons }) });
   },
+  async readSoftware(request: Parameters<typeof requests.readSoftware>[0]) {
+    const { cluster, machines } = await findCluster(request.cluster.identity.name);
+    const asked = machines.filter(({ name }) => request.machines.some((machine) => machine.name === name));
+    return requests.readSoftware({
+      cluster,
+      machines: asked.map((machine) => ({ name: machine.name, uid: machine.uid, ...sshReach(machine) })),
+    });
+  },
   async readMachineLogs(request: Parameters<typeof requests.readMachineLogs>[0]) {
     const { cluster, machines } = await findCluster(request.cluster.identity.name);
     const machine = machines.find(({ name }) => name === request.machine.name);

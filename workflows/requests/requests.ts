@@ -42,7 +42,7 @@ const surveying = proxyActivities<Requests>(survey);
 const reading = proxyActivities<Requests>(transferOnce);
 
 export const { describeInstallation, observeCluster, planClusterRelease, readHistory, readRevisions, showPatchSchedule } = answering;
-export const { listKubeconfigs, renderOidcKubeconfig, sealOidcKubeconfig, issueMachineAccess, readMachineLogs } = answering;
+export const { listKubeconfigs, renderOidcKubeconfig, sealOidcKubeconfig, issueMachineAccess, readMachineLogs, readSoftware } = answering;
 export const { admitCluster } = proxyActivities<Requests>(admission);
 export const { collectSupport } = proxyActivities<Requests>(once);
 

@@ -7,6 +7,7 @@ import type { StepRun } from './perform-step.ts';
 import { runStep } from './step-run.ts';
 import { clusterScope, machineTask, type OnMachine, type OnNewMachine } from './step-context.ts';
 import { configureOwnFirewall } from './configure-firewall.ts';
+import { defined } from '../../api/defined.ts';
 
 /** Creates a Machine and waits until it answers over SSH with its pinned host key. */
 export async function provisionMachine(input: StepInput<'ProvisionMachine'>): Promise<StepReport> {
@@ -38,7 +39,9 @@ export async function provision(input: OnNewMachine, run: StepRun<'add-on images
     await configureOwnEgress(input, run, { beforeSoftware: true });
     await setUpServer(input, run);
     const needsNft = input.desired.network.kubeProxyMode === 'nftables';
-    await phase('software', ({ delivery }) => delivery.installSoftware({ ...task, needsNft }));
+    await phase('software', ({ delivery }) =>
+      delivery.installSoftware({ ...task, needsNft, ...defined({ runtime: input.desired.runtime }) }),
+    );
   }
   await phase('SSH and containerd', ({ wait }) => wait.waitForSsh(task));
   if (task.machine.infrastructure.preLoadImages !== undefined) await phase('images', ({ delivery }) => delivery.loadImages(task));

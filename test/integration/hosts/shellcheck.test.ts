@@ -40,6 +40,7 @@ import { settingsScript } from '../../../domain/kubeadm/settings-script.ts';
 import { admitHostsScript, setFirewallScript } from '../../../domain/hosts/firewall-scripts.ts';
 import { keyScript } from '../../../domain/kubeadm/key-scripts.ts';
 import { KEY_NAMES } from '../../../api/rotate-keys.ts';
+import { beginStagingScript, receiveRuntimeScript, switchRuntimeScript } from '../../../domain/hosts/runtime-scripts.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
@@ -101,6 +102,9 @@ const rendered = {
   setFirewallScript: setFirewallScript('table inet slipway', [address]),
   admitHostsScript: admitHostsScript([address]),
   lendKeyScript: lendKeyScript({ user, publicKey: 'ssh-ed25519 AAAA' }),
+  beginStagingScript: beginStagingScript(id),
+  receiveRuntimeScript: receiveRuntimeScript('runc', 'named'),
+  switchRuntimeScript: switchRuntimeScript({ desired: cluster, machine: controlPlane }),
   keyScript: keyScript({
     desired: cluster,
     machine: controlPlane,

@@ -1,0 +1,134 @@
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { z } from 'zod';
+import { releaseBefore } from '../../../api/kubernetes-releases.mjs';
+import { versions } from '../../../api/versions.mjs';
+import { nameSoftwareFile } from '../../../config/software-files.mjs';
+import { platformOf, softwareDir } from '../../../config/tool-paths.mjs';
+import { writeTar } from '../../../setup/tar-files.mjs';
+import { readInside } from '../../e2e/harness/docker.ts';
+import { killProcess, requireProcess } from '../../e2e/harness/local-processes.ts';
+import { note } from '../../e2e/harness/note.ts';
+import { untilTrue } from '../../e2e/harness/until.ts';
+import { useInstallation } from '../../e2e/harness/use-installation.ts';
+import { startHomeLab } from './home-lab.ts';
+
+/** The day of a CVE, in a fleet of two clusters on three hosts. The tests build on each other. */
+
+const installed = useInstallation('runtime');
+const slowly = { timeout: 40 * 60_000 };
+const clusters = { 'e2e-runtime-staging': 1, 'e2e-runtime-prod': 0 };
+const [staging = '', prod = ''] = Object.keys(clusters);
+/** A containerd that is newer than Slipway, and a runc that is older. */
+const named = { containerd: 'v2.4.2', runc: 'v1.5.2' };
+const defaults = { containerd: versions.containerd, runc: versions.runc, cniPlugins: versions.cniPlugins };
+let lab: Awaited<ReturnType<typeof startHomeLab>>;
+
+const onAll = (script: string) => Promise.all(lab.hosts.map(({ name }) => readInside(name, script)));
+const describe = (cluster: string) => installed().succeed(['describe', 'cluster', cluster]);
+
+async function write(runtime: object, version = releaseBefore): Promise<readonly string[]> {
+  const folder = join(installed().home.root, 'fleet');
+  await mkdir(folder, { recursive: true });
+  for (const [name, workers] of Object.entries(clusters)) {
+    const flags = ['--infrastructure', 'ssh', '--kubernetes-version', name === staging ? version : releaseBefore];
+    const safeguards = {
+      apiVersion: 'slipway.dev/v1alpha1',
+      kind: 'ClusterSafeguards',
+      metadata: { name },
+      spec: { clusterName: name, firewall: false, runtime },
+    };
+    const edits = { 'MachineDeployment spec.replicas': workers, 'Cluster metadata.labels': { stage: name } };
+    const [, , file = ''] = await lab.write(await installed().succeed(['generate', 'cluster', name, ...flags]), edits, safeguards);
+    await rename(file, join(folder, `${name}.yaml`));
+  }
+  const waves = [{ name: 'staging', clusterSelector: { matchLabels: { stage: staging } } }, { name: 'production' }];
+  await writeFile(
+    join(folder, 'fleet.yaml'),
+    JSON.stringify({ apiVersion: 'slipway.dev/v1alpha1', kind: 'Fleet', metadata: { name: 'all' }, spec: { waves } }),
+  );
+  return ['apply', '-f', folder, '--yes', '--on-failure', 'block'];
+}
+
+async function getSoftware() {
+  const texts = z.record(z.string(), z.string());
+  const list = z.object({ items: z.array(z.object({ cluster: z.string(), machine: z.string(), running: texts, wanted: texts })) });
+  return list.parse(JSON.parse(await installed().succeed(['get', 'software', '-o', 'json']))).items;
+}
+
+async function expectRunning(runtime: object): Promise<void> {
+  const each = { running: { ...defaults, ...runtime }, wanted: { ...defaults, ...runtime } };
+  expect(await getSoftware()).toMatchObject([each, each, each]);
+}
+
+/** Writes a software file, as a person copies one to a worker without internet access. */
+async function copyBroken(program: string): Promise<void> {
+  const [software, file] = [
+    { version: `${program}-v9.9.9`, architecture: platformOf('linux').replace('linux-', '') },
+    join(softwareDir(), 'broken.tgz'),
+  ];
+  const from = join(installed().home.root, program);
+  await writeFile(from, `#!/bin/sh\necho "${program} needs a newer kernel" >&2; exit 1\n`, { mode: 0o755 });
+  await writeTar(file, [{ name: `opt/slipway/bin/${program}`, from }]);
+  const path = join(softwareDir(), await nameSoftwareFile(software, file));
+  await rename(file, path);
+  onTestFinished(() => rm(path));
+}
+
+beforeAll(async () => {
+  lab = await startHomeLab(installed().home.root, { count: 3, label: 'runtime' });
+  await installed().succeed(lab.importHosts);
+  await installed().succeed(await write({}));
+  await onAll("echo '# by the owner' >>/etc/containerd/config.toml");
+}, 30 * 60_000);
+afterAll(() => lab[Symbol.asyncDispose]());
+
+test('one command lists what runs beside what is wanted', async () => {
+  note(await installed().succeed(['get', 'software']));
+  const { running: { kernel, ...running } = {}, wanted } = (await getSoftware()).find(({ cluster }) => cluster === prod) ?? {};
+  expect([kernel, running]).toEqual([(await readFile('/proc/sys/kernel/osrelease', 'utf8')).trim(), wanted]);
+  expect(await describe(prod)).not.toContain('SoftwareCurrent');
+});
+
+test.for(['runc', 'containerd'])('a %s that does not start is taken back, and no other host gets it', slowly, async (program) => {
+  await copyBroken(program);
+  await installed().succeed([...(await write({ runc: 'default', [program]: 'v9.9.9' })), '--detach']);
+  const words = new RegExp(
+    `Blocked[^]*md-0-\\w+ has its former runtime again[^]*${program === 'runc' ? 'a container does not start' : 'containerd needs a newer kernel'}`,
+  );
+  await untilTrue('the block', async () => words.test(await describe(staging)), { everyMs: 3000, timeoutMs: 5 * 60_000 });
+  note(await describe(staging));
+  expect((await getSoftware()).map(({ running }) => running)).toMatchObject([defaults, defaults, defaults]);
+  expect(await describe(prod)).not.toContain('runtime');
+});
+
+test('one line brings other releases to all hosts, although the worker is killed', slowly, async () => {
+  const before = (await getSoftware()).map(({ machine }) => machine);
+  await installed().succeed([...(await write(named)), '--detach']);
+  const isSwitching = async () =>
+    (await onAll('ls /var/lib/slipway/host/runtime/ 2>/dev/null || true')).some((said) => said.includes('containerd'));
+  await untilTrue('the first switch', isSwitching, { everyMs: 300, timeoutMs: 30 * 60_000 });
+  await killProcess(requireProcess(installed().home, 'worker'));
+  await installed().up();
+  await installed().succeed(['watch', 'fleet', 'all']);
+  await expectRunning(named);
+  expect((await getSoftware()).map(({ machine }) => machine)).toEqual(before);
+  const shims = await onAll('for pid in $(pgrep containerd-shim); do readlink /proc/$pid/exe; done | sort -u');
+  expect(new Set(shims.map((said) => said.trim()))).toEqual(new Set(['/opt/slipway/bin/containerd-shim-runc-v2']));
+  expect(await describe(prod)).toContain(`runc ${named.runc} is older than ${versions.runc}`);
+});
+
+test("the releases and the owner's settings survive an upgrade, and a new Machine starts with them", slowly, async () => {
+  await installed().succeed(await write({}, versions.kubernetes));
+  await expectRunning(named);
+  expect(await onAll('tail -n 1 /etc/containerd/config.toml')).toEqual(lab.hosts.map(() => expect.stringContaining('# by the owner')));
+  const worker = (await getSoftware()).find(({ machine }) => machine.includes('-md-0-'))?.machine ?? '';
+  expect(await installed().succeed(['delete', 'machine', worker, '--yes'])).not.toContain('update runtime');
+  await expectRunning(named);
+});
+
+test("`default` goes back to Slipway's release", slowly, async () => {
+  await installed().succeed(await write({ runc: 'default' }, versions.kubernetes));
+  await expectRunning({ containerd: named.containerd });
+});
