@@ -18,6 +18,7 @@ export const versions = Object.freeze({
   /** Running clusters get a newer flannel or kube-network-policies with their next upgrade (domain/addons/flannel-images.ts). */
   flannel: 'v0.28.11',
   networkPolicies: 'v0.8.0',
+  crictl: 'v1.37.0',
   nodeProblemDetector: 'v1.36.0',
   /** The container runtime that hosts get, with every Kubernetes version. */
   containerd: 'v2.3.7',
@@ -25,6 +26,7 @@ export const versions = Object.freeze({
   cniPlugins: 'v1.10.0',
   /** This Debian release has runc 1.1, containerd 1.6 for older Kubernetes versions, and systemd 252, which still runs on cgroup v1. */
   debian: 'bookworm',
+  debianNumber: '12',
   /** Branch of HAProxy that Debian provides and patches. Only used as an image tag. */
   haproxy: '2.6',
   /** Version of node-image/probe. Increment it when the program changes. */
@@ -118,5 +120,8 @@ export const probeImage = `slipway.dev/probe:${versions.probe}`;
 /** Image of the network add-on. Every Machine image contains it. */
 export const flannelImage = `ghcr.io/flannel-io/flannel:${versions.flannel}`;
 
-/** Image of the program that enforces NetworkPolicies beside flannel. Every Machine image contains it. */
-export const networkPoliciesImage = `registry.k8s.io/networking/kube-network-policies:${versions.networkPolicies}`;
+/** Image of the program that enforces NetworkPolicies beside flannel. Set-up changes that program, so the name is Slipway's. */
+export const networkPoliciesImage = `slipway.dev/kube-network-policies:${versions.networkPolicies}`;
+
+/** The repository under which versions up to 0.3.0 built that image. */
+export const formerPoliciesRepository = 'registry.k8s.io/networking/kube-network-policies';

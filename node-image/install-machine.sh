@@ -4,7 +4,8 @@
 #   /stage/rootfs                                files to copy to the same path in the Machine
 #   /stage/bin                                   programs for /usr/bin
 #   /stage/images/<n>/{name,config.json,root/}   container images; those with a file `tools` also get iptables and nft,
-#                                                and those with a file `authorities` the public certificate authorities
+#                                                those with a file `authorities` the public certificate authorities,
+#                                                and a file `low-ports` names a program that may bind ports below 1024
 set -o errexit -o nounset -o pipefail
 
 seed=/usr/lib/slipway/containerd
@@ -58,6 +59,12 @@ collect_network_tools() {
     cp -a "$file" "$out$file"
   done
   { cat /stage/tools.list; xargs readlink -f </stage/tools.list; } | sort -u | xargs cp -a --parents -t "$out"
+  # Scanners read these records. dpkg knows some files only by their path outside /usr.
+  mkdir -p "$out/var/lib/dpkg/status.d"
+  cp -L --parents /etc/os-release "$out"
+  for file in $(xargs readlink -f </stage/tools.list | sed 'p; s,^/usr,,' | xargs dpkg-query --search 2>/dev/null | grep -v diversion | cut -d: -f1 | sort -u); do
+    dpkg-query --status "$file" >"$out/var/lib/dpkg/status.d/$file"
+  done
   chroot "$out" /usr/sbin/iptables --version >/dev/null
   chroot "$out" /usr/sbin/nft --version >/dev/null
 }
@@ -72,7 +79,9 @@ make_image() {
   echo 'root:x:0:0:root:/root:/bin/sh' >"$from/root/etc/passwd"
   [[ -e $from/tools ]] && cp -a /stage/tools/. "$from/root/"
   [[ -e $from/authorities ]] && cp --parents /etc/ssl/certs/ca-certificates.crt "$from/root/"
-  tar -C "$from/root" --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 -cf "$out/layer.tar" .
+  [[ -e $from/low-ports ]] && setcap cap_net_bind_service=+ep "$from/root$(<"$from/low-ports")"
+  tar -C "$from/root" --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 --xattrs --xattrs-include=security.capability \
+    --pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime -cf "$out/layer.tar" .
   sed -i "s/@DIFF_ID@/sha256:$(digest "$out/layer.tar")/" "$from/config.json"
   zstd -1 -T1 --quiet --rm "$out/layer.tar"
   layer=$(add_blob "$out/layer.tar.zst")

@@ -8,6 +8,7 @@ import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleCommands, bundleWorker } from './bundle-programs.mjs';
+import { listLibraries } from './list-libraries.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
@@ -42,3 +43,5 @@ writeFileSync(join(dist, 'workers', 'no-call-stacks.mjs'), '');
 
 const bundler = [join(root, 'packaging', 'workflow-code.mjs'), join(dist, 'workflows', 'all.js')];
 writeFileSync(join(dist, 'workflow-bundle.js'), execFileSync(process.execPath, bundler, { maxBuffer: Infinity }));
+
+listLibraries(root, dist);

@@ -48,7 +48,7 @@ usage: ${withFlags} [flags]
                                 as for an upgrade over several minor versions
   --runtime PART-VERSION        a release that a manifest's runtime names, such as runc-${versions.runc}; may be given several times
   --arch ARCH                   the hosts' architecture, amd64 or arm64 (default: this host's); may be given twice
-  --for-demo                    only what the demo needs: no software for hosts, no node-problem-detector,
+  --for-demo                    only what the demo needs: no software for hosts, no node-problem-detector or crictl,
                                 and Temporal's server only with --only server, and if it can be downloaded
   --for-tests                   also what Slipway's own tests need: PostgreSQL, ShellCheck, and machines of ${releaseBefore} to upgrade;
                                 with SLIPWAY_TEST_FULL=1 machines of every minor version, and a browser for the Web UI

@@ -1,7 +1,7 @@
 // @ts-check
 /** Downloads Debian's packages of any architecture. Installs and runs none of them, so it needs no root and no emulator. */
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readdir, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { versions } from '../api/versions.mjs';
 import { sourcesOfHost } from './debian-image.mjs';
@@ -19,7 +19,7 @@ deb [signed-by=${keyring}] http://deb.debian.org/debian-security ${versions.debi
 /** Arguments: the architecture, then the packages. apt keeps its state in the current folder, and ignores the system's hooks. */
 const script = `set -eu
 trap 'chown -R --reference=. .' EXIT
-mkdir -p lists/partial archives/partial tars
+mkdir -p lists/partial archives/partial tars records
 cat >apt.conf <<END
 #clear APT::Architectures; #clear APT::Update; #clear DPkg;
 APT::Architecture "$1"; APT::Architectures { "$1"; }; APT::Sandbox::User "$(id -un)"; Acquire::Languages "none"; Acquire::Retries "3";
@@ -29,12 +29,16 @@ END
 shift
 apt-get --config-file=apt.conf --error-on=any update
 apt-get --config-file=apt.conf install --download-only --yes --no-install-recommends "$@"
-for package in archives/*.deb; do dpkg-deb --fsys-tarfile "$package" >"tars/\${package##*/}"; done`;
+for package in archives/*.deb; do
+  dpkg-deb --fsys-tarfile "$package" >"tars/\${package##*/}"
+  dpkg-deb --field "$package" >"records/\${package##*/}"
+done`;
 
 /**
  * Downloads packages and their dependencies, with this host's apt or else in a container.
  * @param {{packages: readonly string[], arch: string, work: string, log: string}} task `work` is a folder that does not exist yet
- * @returns {Promise<string[]>} the path of a tar for each package. They stay packed, because iptables has files whose names differ only in
+ * @returns {Promise<{tar: string, record: string}[]>} the path of each package's tar, and its record for dpkg.
+ *   They stay packed, because iptables has files whose names differ only in
  *   letter case, which macOS would mix up
  */
 export async function downloadDebian({ packages, arch, work, log }) {
@@ -53,7 +57,10 @@ export async function downloadDebian({ packages, arch, work, log }) {
     if (!(error instanceof CommandError) || !/Failed to fetch/.test(error.message)) throw error;
     throw registryProblem({ registry: 'the Debian package archive', evidence: error.tail.slice(-3).join(' / ') });
   }
-  return (await readdir(join(work, 'tars'))).toSorted().map((name) => join(work, 'tars', name));
+  const names = (await readdir(join(work, 'tars'))).toSorted();
+  return Promise.all(
+    names.map(async (name) => ({ tar: join(work, 'tars', name), record: await readFile(join(work, 'records', name), 'utf8') })),
+  );
 }
 
 /**

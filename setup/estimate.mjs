@@ -34,6 +34,7 @@ export const costs = Object.freeze({
   'ui-server/build': { cpu: 60, alone: 10, megabytes: { go: 500 } },
   'kubectl/build': { cpu: 180, alone: 20, megabytes: { cache: 100, go: 1500 } },
   base: { cpu: 40, alone: 15, megabytes: { engine: 700 } },
+  'crictl/build': { cpu: 25, alone: 5, megabytes: { go: 200 } },
   'ctr/build': { cpu: 15, alone: 5, megabytes: { go: 200 } },
   'runc/build': { cpu: 30, alone: 10, megabytes: { go: 200 } },
   'cni-plugins/build': { cpu: 30, alone: 5, megabytes: { cache: 100, go: 200 } },

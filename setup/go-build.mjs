@@ -191,7 +191,7 @@ async function provideC({ part: { platform }, cLibrary, work, log }) {
   const triplet = gnuTriplet(platform);
   // Go ignores folders whose names begin with an underscore.
   const root = join(work, '_c');
-  for (const tar of await downloadDebian({ packages: [`lib${cLibrary}-dev`], arch: platform.replace('linux-', ''), work: root, log })) {
+  for (const { tar } of await downloadDebian({ packages: [`lib${cLibrary}-dev`], arch: platform.replace('linux-', ''), work: root, log })) {
     await runCommand('tar', ['-xf', tar, '-C', root], { log });
   }
   return {

@@ -3,7 +3,7 @@
 import { copyFile, cp, link, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { imageConfig, imageRecipes } from './image-recipes.mjs';
+import { imageConfig, imageRecipes, labelsOf } from './image-recipes.mjs';
 import { containerdPrograms } from './part-companions.mjs';
 import { cacheDir } from '../config/tool-paths.mjs';
 import { demoImageLabel, nftImageLabel, nodeImage, versions } from '../api/versions.mjs';
@@ -17,14 +17,16 @@ import { findProgram } from './part-sources.mjs';
 
 const sources = fileURLToPath(new URL('../node-image', import.meta.url));
 
-/** Name of the part that the demo's image leaves out, because it is always built from source and the demo does not run it. */
-export const problemDetector = 'node-problem-detector';
+const problemDetector = 'node-problem-detector';
+/** Names of the parts that the demo's image leaves out, because the demo does not run them. */
+export const notForDemo = [problemDetector, 'crictl'];
 
 /** Programs for a Machine's /usr/bin, by the part that provides them. */
 const programsOfParts = {
   kubernetes: ['kubeadm', 'kubelet', 'kubectl'],
   etcd: ['etcdctl', 'etcdutl'],
   [problemDetector]: ['node-problem-detector'],
+  crictl: ['crictl'],
   containerd: containerdPrograms,
 };
 
@@ -117,7 +119,8 @@ async function stage({ folder, release, arch, parts }) {
       await place(part, binary, join(at, 'root', path));
     }
     await writeFile(join(at, 'name'), image.name);
-    await writeFile(join(at, 'config.json'), JSON.stringify(imageConfig(image, arch)));
+    await writeFile(join(at, 'config.json'), JSON.stringify(imageConfig(image, arch, await labelsOf(image, parts))));
+    if (image.bindsLowPorts) await writeFile(join(at, 'low-ports'), image.entrypoint[0] ?? '');
     if (image.networkTools) await writeFile(join(at, 'tools'), '');
     if (image.authorities) await writeFile(join(at, 'authorities'), '');
   }

@@ -1,7 +1,8 @@
 // @ts-check
 /** Download locations and build instructions for what only hosts get, because Machines in Docker have Debian's: ctr, runc, CNI plugins. */
-import { versions } from '../api/versions.mjs';
+import { releaseOf, versions } from '../api/versions.mjs';
 import { containerdPart, slim } from './part-companions.mjs';
+import { machineModules } from './part-modules.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
 
@@ -35,6 +36,29 @@ export function runcPart(platform, version = versions.runc) {
       cLibrary: 'seccomp',
       tags: ['seccomp', 'urfave_cli_no_docs', 'netgo', 'osusergo'],
       linkerFlags: [...slim, '-linkmode external', '-extldflags -static'],
+    },
+  };
+}
+
+/**
+ * Machines in Docker get crictl too.
+ * @param {string} platform
+ * @returns {Part}
+ */
+export function crictlPart(platform) {
+  const [version, module] = [versions.crictl, 'sigs.k8s.io/cri-tools'];
+  const url = `https://github.com/kubernetes-sigs/cri-tools/releases/download/${version}/crictl-${version}-${platform}.tar.gz`;
+  const shared = machineModules(releaseOf());
+  return {
+    name: 'crictl',
+    version,
+    platform,
+    programs: ['crictl'],
+    released: [{ url, checksumUrl: `${url}.sha256`, programs: { crictl: 'crictl' } }],
+    build: {
+      set: { ...shared, modules: { ...shared.modules, [module]: version } },
+      packages: { crictl: `${module}/cmd/crictl` },
+      linkerFlags: [...slim, `-X ${module}/pkg/version.Version=${version}`],
     },
   };
 }
@@ -79,8 +103,19 @@ export function cniPluginsPart(platform, version = versions.cniPlugins) {
  */
 export function runtimeParts(release, platform) {
   const [, name, version = ''] = /^(.+)-(v\d+\.\d+\.\d+)$/.exec(release) ?? [];
-  if (name === 'runc') return [runcPart(platform, version)];
-  if (name === 'cni-plugins') return [cniPluginsPart(platform, version)];
-  if (name === 'containerd') return [containerdPart(version, platform), ctrPart(platform, version)];
+  if (name === 'runc') return [runcPart(platform, version)].map(asReleased);
+  if (name === 'cni-plugins') return [cniPluginsPart(platform, version)].map(asReleased);
+  if (name === 'containerd') return [containerdPart(version, platform), ctrPart(platform, version)].map(asReleased);
   throw new RangeError(`--runtime ${release}: must be runc, containerd or cni-plugins with a release, such as runc-${versions.runc}`);
+}
+
+/**
+ * Builds a part with the libraries and the Go that its release asks for, because it may be newer than those that Slipway knows.
+ * @param {Part} part
+ * @returns {Part}
+ */
+function asReleased({ build, ...part }) {
+  const [program = ''] = Object.values(build?.packages ?? {});
+  const modules = Object.entries(build?.set.modules ?? {}).filter(([module]) => program.startsWith(module));
+  return { ...part, ...(build && { build: { ...build, set: { modules: Object.fromEntries(modules), go: versions.go } } }) };
 }

@@ -1,6 +1,6 @@
 // @ts-check
 /** Obtains programs that Slipway needs: from the cache, from elsewhere on this host, from their official release, or by building. */
-import { chmod, copyFile, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cacheDir, partDir } from '../config/tool-paths.mjs';
@@ -49,6 +49,17 @@ export function isPresent(part) {
  */
 export function programPath(part, program) {
   return join(partDir({ part: part.name, version: part.version, platform: part.platform }), 'bin', program);
+}
+
+/**
+ * Returns whether a part in the cache was downloaded or compiled, and whether set-up has changed its source for that.
+ * @param {Part} part
+ */
+export async function originOf(part) {
+  const record = join(partDir({ part: part.name, version: part.version, platform: part.platform }), 'source');
+  const source = (await readFile(record, 'utf8')).trim();
+  if (source !== 'build') return source === 'host' ? 'copied' : 'downloaded';
+  return part.build?.changes === undefined ? 'compiled' : 'compiled with changes';
 }
 
 /**

@@ -15,7 +15,7 @@ import {
   temporalPart,
 } from './part-companions.mjs';
 import { kubectlPart, kubernetesPart, apiServerPart } from './part-kubernetes.mjs';
-import { cniPluginsPart, ctrPart, runcPart } from './part-runtime.mjs';
+import { cniPluginsPart, crictlPart, ctrPart, runcPart } from './part-runtime.mjs';
 import { versions } from '../api/versions.mjs';
 
 /** @typedef {import('../api/versions.mjs').KubernetesRelease} KubernetesRelease */
@@ -78,6 +78,7 @@ export function machineParts({ release, arch, probe, pause }) {
     flannelPart(platform),
     networkPoliciesPart(platform),
     problemDetectorPart(platform),
+    crictlPart(platform),
     { name: 'pause', version: pause, platform, programs: ['pause'], released: [], source: 'pause' },
     { name: 'probe', version: probe, platform, programs: ['probe'], released: [], source: 'probe' },
   ];

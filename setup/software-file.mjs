@@ -6,11 +6,13 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { createGunzip } from 'node:zlib';
+import { versions } from '../api/versions.mjs';
 import { findSoftwareFiles, nameSoftwareFile } from '../config/software-files.mjs';
 import { cacheDir, softwareDir } from '../config/tool-paths.mjs';
 import { contentHash } from './content-hash.mjs';
 import { imageConfig, imageRecipes } from './image-recipes.mjs';
 import { programPath } from './part-sources.mjs';
+import { describeLibrary, describePart, renderSbom } from './sbom.mjs';
 import { writeImages } from './software-images.mjs';
 import { writeTar } from './tar-files.mjs';
 
@@ -28,7 +30,7 @@ const softwareOf = ({ release, arch, runtime }) => ({ version: runtime ?? releas
 const rootfs = fileURLToPath(new URL('../node-image/rootfs', import.meta.url));
 
 /** Raise it when this file or software-images.mjs writes something else, so that set-up replaces existing software files. */
-const revision = 2;
+const revision = 3;
 
 /**
  * Folder on a host for the programs of each part; all of them, unless `only` names some. The runtime has folders of its own, so that it
@@ -41,6 +43,7 @@ const places = {
   'node-problem-detector': { folder: 'usr/bin' },
   containerd: { folder: 'opt/slipway/bin' },
   ctr: { folder: 'opt/slipway/bin' },
+  crictl: { folder: 'opt/slipway/bin' },
   runc: { folder: 'opt/slipway/bin' },
   'cni-plugins': { folder: 'opt/slipway/cni' },
 };
@@ -95,22 +98,33 @@ export async function writeSoftwareFile({ log, detail, ...wanted }) {
     return (place.only ?? part.programs).map((program) => ({ name: `${place.folder}/${program}`, from: programPath(part, program) }));
   });
   const work = await mkdtemp(join(cacheDir(), '.work-'));
+  const software = softwareOf(wanted);
   const forKubernetes = async () => {
     const config = (await readFile(join(rootfs, containerdConfig), 'utf8')).replace('@PAUSE@', release.pause);
     detail('container images');
-    return [
+    const { path, debian } = await writeImages({ release, arch, parts, work, log });
+    const entries = [
       { name: 'usr/lib/slipway/containerd.toml', content: config },
       ...sharedFiles.map((name) => ({ name, from: join(rootfs, name) })),
       ...programs,
-      { name: 'var/lib/slipway/host/images.tar', from: await writeImages({ release, arch, parts, work, log }) },
+      { name: 'var/lib/slipway/host/images.tar', from: path },
     ];
+    return { suffix: '', entries, debian };
   };
   try {
-    const [suffix, entries] = wanted.runtime === undefined ? ['', await forKubernetes()] : [`-${parts[0]?.name}`, programs];
+    const { suffix, entries, debian } =
+      wanted.runtime === undefined ? await forKubernetes() : { suffix: `-${parts[0]?.name}`, entries: programs, debian: [] };
+    const components = [];
+    for (const part of parts) components.push(await describePart(part));
+    const packages = debian.map((each) => describeLibrary(each, 'deb/debian', `?arch=${arch}&distro=debian-${versions.debianNumber}`));
+    const sbom = renderSbom({ name: 'slipway-software', version: software.version }, [...components, ...packages]);
     detail('compressing');
     const file = join(work, 'software.tgz');
-    await writeTar(file, [{ name: `opt/slipway/versions${suffix}`, content: await describeContent(wanted) }, ...entries]);
-    const software = softwareOf(wanted);
+    await writeTar(file, [
+      { name: `opt/slipway/versions${suffix}`, content: await describeContent(wanted) },
+      { name: `opt/slipway/sbom${suffix}.cdx.json`, content: sbom },
+      ...entries,
+    ]);
     const path = join(softwareDir(), await nameSoftwareFile(software, file));
     await mkdir(softwareDir(), { recursive: true });
     await rename(file, path);

@@ -3,8 +3,9 @@
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
+import { versions } from '../api/versions.mjs';
 import { sha256File } from '../config/software-files.mjs';
-import { imageConfig, imageRecipes } from './image-recipes.mjs';
+import { imageConfig, imageRecipes, labelsOf } from './image-recipes.mjs';
 import { downloadDebian } from './download-debian.mjs';
 import { findProgram } from './part-sources.mjs';
 import { readTar, writeTar } from './tar-files.mjs';
@@ -23,18 +24,28 @@ const everyImage = [
   { name: 'tmp', folder: 0o1777 },
   { name: 'etc/passwd', content: 'root:x:0:0:root:/root:/bin/sh\n' },
 ];
+/** Scanners need the system's name to look up its packages. */
+const osRelease = {
+  name: 'etc/os-release',
+  content: `ID=debian\nVERSION_ID="${versions.debianNumber}"\nVERSION_CODENAME=${versions.debian}\n`,
+};
+/** Revision 2 of the kernel's vfs_cap_data, with bit 10 (NET_BIND_SERVICE) permitted and effective. */
+const bindLowPorts = { 'SCHILY.xattr.security.capability': '\x01\0\0\x02\0\x04'.padEnd(20, '\0') };
+const fieldOf = (/** @type {string} */ record, /** @type {string} */ name) => new RegExp(`^${name}: (.+)`, 'm').exec(record)?.[1] ?? '';
 /** Mozilla's list, which comes with Node.js. Debian's package has the same, but writes this file only when it is installed. */
 const authorities = { name: 'etc/ssl/certs/ca-certificates.crt', content: `${rootCertificates.join('\n')}\n` };
 
 /**
- * Writes all images of a Kubernetes version as one tar in the OCI image layout, and returns its path.
+ * Writes all images of a Kubernetes version as one tar in the OCI image layout, and returns its path and the Debian packages in them.
  * @param {{release: import('../api/versions.mjs').KubernetesRelease, arch: string, work: string, log: string,
  *   parts: readonly import('./parts.mjs').Part[]}} task
  */
 export async function writeImages({ release, arch, parts, work, log }) {
   const packages = await downloadDebian({ packages: networkPackages, arch, work: join(work, 'debian'), log });
-  const files = (await Promise.all(packages.map(readTar))).flat().filter(({ name }) => !unused.test(name));
-  const tools = [...new Map([...files, ...iptablesLinks].map((entry) => [entry.name, entry])).values()];
+  const files = (await Promise.all(packages.map(({ tar }) => readTar(tar)))).flat().filter(({ name }) => !unused.test(name));
+  const debian = packages.map(({ record }) => ({ record, name: fieldOf(record, 'Package'), version: fieldOf(record, 'Version') }));
+  const records = debian.map(({ name, record }) => ({ name: `var/lib/dpkg/status.d/${name}`, content: record }));
+  const tools = [...new Map([...files, ...iptablesLinks, osRelease, ...records].map((entry) => [entry.name, entry])).values()];
 
   /** @type {Entry[]} */
   const blobs = [];
@@ -57,6 +68,7 @@ export async function writeImages({ release, arch, parts, work, log }) {
     const programs = Object.entries(image.files).map(([path, { part, binary }]) => ({
       name: path.slice(1),
       from: findProgram(parts, part, binary),
+      ...(image.bindsLowPorts && { pax: bindLowPorts }),
     }));
     const own = [...everyImage, ...(image.authorities ? [authorities] : []), ...programs];
     const layers = [...(image.networkTools ? [toolsLayer] : []), await addLayer(`${at}.tgz`, own)];
@@ -64,7 +76,7 @@ export async function writeImages({ release, arch, parts, work, log }) {
     const manifest = await addJson('manifest', `${at}.manifest`, {
       schemaVersion: 2,
       mediaType: 'application/vnd.oci.image.manifest.v1+json',
-      config: await addJson('config', `${at}.config`, { ...imageConfig(image, arch), rootfs }),
+      config: await addJson('config', `${at}.config`, { ...imageConfig(image, arch, await labelsOf(image, parts)), rootfs }),
       layers: layers.map(({ blob }) => blob),
     });
     return { ...manifest, annotations: { 'io.containerd.image.name': image.name } };
@@ -77,5 +89,5 @@ export async function writeImages({ release, arch, parts, work, log }) {
     { name: 'index.json', content: JSON.stringify({ schemaVersion: 2, manifests }) },
     ...blobs.toSorted((one, other) => one.name.localeCompare(other.name)),
   ]);
-  return path;
+  return { path, debian };
 }

@@ -12,7 +12,7 @@ import { findBrowser } from './browser.mjs';
 import { contentHash } from './content-hash.mjs';
 import { engineState, imageContent } from './docker-cli.mjs';
 import { loadBalancerContent } from './load-balancer-image.mjs';
-import { machineContent, problemDetector } from './machine-image.mjs';
+import { machineContent, notForDemo } from './machine-image.mjs';
 import { packagesPresent } from './npm-packages.mjs';
 import { runtimeParts } from './part-runtime.mjs';
 import { isPresent } from './part-sources.mjs';
@@ -77,7 +77,7 @@ export async function survey({ only, forDemo, kubernetesVersion, hostsArch, runt
   const arch = ready ? engine.arch : (platformOf().split('-')[1] ?? 'amd64');
   const images = only.has('image');
   const allParts = images ? machineParts({ release, arch, ...(await ownParts()) }) : [];
-  const parts = allParts.filter(({ name }) => !forDemo || name !== problemDetector);
+  const parts = allParts.filter(({ name }) => !forDemo || !notForDemo.includes(name));
   // The demo takes the complete image too.
   const machineContents = () => [allParts, parts].map((each) => machineContent({ release, arch, parts: each }));
   const [machineImage, loadBalancerImage] = images

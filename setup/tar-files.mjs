@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 
 /**
  * An entry of a tar: a file on this host, a file's content, a symbolic link, or a folder with its mode.
- * @typedef {{name: string} & ({from: string} | {content: string | Buffer, mode?: number} | {link: string} | {folder: number})} Entry
+ * @typedef {{name: string} & ({from: string, pax?: Record<string, string>} | {content: string | Buffer, mode?: number} | {link: string} | {folder: number})} Entry
  */
 
 /** Imports tar-stream on first use, because set-up starts before the npm packages are installed. */
@@ -67,5 +67,8 @@ async function add(tar, entry) {
   if ('folder' in entry) return tar.entry({ ...header, type: 'directory', mode: entry.folder });
   const file = await stat(entry.from);
   const content = createReadStream(entry.from, { highWaterMark: 1024 * 1024 });
-  return pipeline(content, tar.entry({ ...header, size: file.size, mode: file.mode & 0o100 ? 0o755 : 0o644 }));
+  return pipeline(
+    content,
+    tar.entry({ ...header, ...(entry.pax && { pax: entry.pax }), size: file.size, mode: file.mode & 0o100 ? 0o755 : 0o644 }),
+  );
 }

@@ -41,7 +41,7 @@ const rotations = (what: string) =>
 const release = (of: string) =>
   z
     .string()
-    .regex(/^(v\d{1,4}\.\d{1,4}\.\d{1,4}|default)$/, 'use a release such as v1.2.3, or default')
+    .regex(/^(v\d+\.\d+\.\d+|default)$/, 'use a release such as v1.2.3, or default')
     .optional()
     .meta({ description: `The release of ${of}.`, default: 'default' });
 const networks = list(text(checkAnyCidr), { max: 256 }).optional();

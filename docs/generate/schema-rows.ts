@@ -106,7 +106,11 @@ function describeType(field: JsonSchema): string {
 }
 
 /** Maps regular expressions in the manifest schema to the example values that the field reference shows instead. */
-const examples: Readonly<Record<string, string>> = { [String.raw`^v\d+\.\d+\.\d+`]: 'v1.34.4', [String.raw`^\d{1,3}%?$`]: '25%' };
+const examples: Readonly<Record<string, string>> = {
+  [String.raw`^v\d+\.\d+\.\d+`]: 'v1.34.4',
+  [String.raw`^(v\d+\.\d+\.\d+|default)$`]: 'v2.3.7',
+  [String.raw`^\d{1,3}%?$`]: '25%',
+};
 
 function exampleOf(pattern: string): string {
   const example = examples[pattern];

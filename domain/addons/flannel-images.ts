@@ -1,3 +1,4 @@
+import { formerPoliciesRepository, networkPoliciesImage } from '../../api/versions.mjs';
 /**
  * Decides which images flannel's DaemonSet runs. A Machine image has one version of each, and Machines often have no registry, so the
  * decisions depend on the images that a Machine really has.
@@ -81,17 +82,23 @@ function newestOf(available: readonly string[], pinned: string): string | undefi
     .at(-1);
 }
 
-/** True if the image is `pinned` or an older release from the same repository. */
+/** True if the image is `pinned` or an older release from the same repository, or its former one. */
 function isSlipways(image: string, pinned: string): boolean {
-  return image === pinned || (image.startsWith(pinned.slice(0, pinned.lastIndexOf(':') + 1)) && isOlder(image, pinned));
+  const isRenamed = hasFormerName(image) && repositoryOf(pinned) === repositoryOf(networkPoliciesImage);
+  return image === pinned || ((isRenamed || repositoryOf(image) === repositoryOf(pinned)) && isOlder(image, pinned));
 }
+
+const repositoryOf = (image: string): string => image.slice(0, image.lastIndexOf(':'));
+const hasFormerName = (image: string): boolean => repositoryOf(image) === formerPoliciesRepository;
 
 function isOlder(image: string, other: string): boolean {
   return (compareTags(image, other) ?? 0) < 0;
 }
 
-/** Negative if the first image has the older version; undefined if a tag is no version. */
+/** Negative if the first image has the older version, or the same under the former name; undefined if a tag is no version. */
 function compareTags(first: string, second: string): number | undefined {
   const [a, b] = [first, second].map((image) => parseVersion(image.slice(image.lastIndexOf(':') + 1)));
-  return a === undefined || b === undefined ? undefined : compareVersions(a, b);
+  return a === undefined || b === undefined
+    ? undefined
+    : compareVersions(a, b) || Number(hasFormerName(second)) - Number(hasFormerName(first));
 }

@@ -98,6 +98,7 @@ export function installScript(): string {
 mkdir -p /opt/cni/bin /etc/cni/net.d /etc/kubernetes/manifests
 ${unpackKeptRuntime}
 ${linkPrograms}
+[ -e /etc/crictl.yaml ] || echo 'runtime-endpoint: unix:///run/containerd/containerd.sock' >/etc/crictl.yaml
 printf 'overlay\\nbr_netfilter\\n' >/etc/modules-load.d/slipway.conf
 modprobe -a overlay br_netfilter 2>/dev/null || true
 sysctl --quiet --load /etc/sysctl.d/90-slipway.conf

@@ -1,5 +1,6 @@
+import { realpathSync } from 'node:fs';
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
@@ -47,6 +48,12 @@ test('the installed command generates a manifest, and refuses an invalid one wit
   expect(parse(manifest.stdout.split('\n---\n')[0] ?? '')).toMatchObject({ kind: 'Cluster', metadata: { name: 'packed' } });
   const wrong = await slipway(['apply', '-f', '-'], manifest.stdout.replace('replicas: 1', 'replicas: 2'));
   expect(wrong).toMatchObject({ code: 10, stderr: expect.stringContaining('must be odd') });
+});
+
+test('the package lists its libraries, with their licences', async () => {
+  const read = (name: string) => readFile(join(dirname(realpathSync(options.command)), '..', 'dist', name), 'utf8');
+  expect(await read('sbom.cdx.json')).toContain('"purl": "pkg:npm/%40temporalio/client@');
+  expect(await read('THIRD-PARTY-LICENSES.txt')).toMatch(/^commander [\d.]+ \(MIT\)\n\n\(The MIT License\)/m);
 });
 
 test('the installed command finds the recipes of add-ons', async () => {

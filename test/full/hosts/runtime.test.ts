@@ -1,10 +1,14 @@
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { promisify } from 'node:util';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { releaseBefore } from '../../../api/kubernetes-releases.mjs';
-import { versions } from '../../../api/versions.mjs';
-import { nameSoftwareFile } from '../../../config/software-files.mjs';
+import { networkPoliciesImage, versions } from '../../../api/versions.mjs';
+import { findSoftwareFiles, nameSoftwareFile } from '../../../config/software-files.mjs';
 import { platformOf, softwareDir } from '../../../config/tool-paths.mjs';
 import { writeTar } from '../../../setup/tar-files.mjs';
 import { readInside } from '../../e2e/harness/docker.ts';
@@ -12,7 +16,7 @@ import { killProcess, requireProcess } from '../../e2e/harness/local-processes.t
 import { note } from '../../e2e/harness/note.ts';
 import { untilTrue } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
-import { startHomeLab } from './home-lab.ts';
+import { kubeadmSpec, startHomeLab } from './home-lab.ts';
 
 /** The day of a CVE, in a fleet of two clusters on three hosts. The tests build on each other. */
 
@@ -23,7 +27,10 @@ const [staging = '', prod = ''] = Object.keys(clusters);
 /** A containerd that is newer than Slipway, and a runc that is older. */
 const named = { containerd: 'v2.4.2', runc: 'v1.5.2' };
 const defaults = { containerd: versions.containerd, runc: versions.runc, cniPlugins: versions.cniPlugins };
+const architecture = platformOf('linux').replace('linux-', '');
 let lab: Awaited<ReturnType<typeof startHomeLab>>;
+
+let registry: Awaited<ReturnType<typeof startRegistry>>;
 
 const onAll = (script: string) => Promise.all(lab.hosts.map(({ name }) => readInside(name, script)));
 const describe = (cluster: string) => installed().succeed(['describe', 'cluster', cluster]);
@@ -39,7 +46,11 @@ async function write(runtime: object, version = releaseBefore): Promise<readonly
       metadata: { name },
       spec: { clusterName: name, firewall: false, runtime },
     };
-    const edits = { 'MachineDeployment spec.replicas': workers, 'Cluster metadata.labels': { stage: name } };
+    const edits = {
+      'MachineDeployment spec.replicas': workers,
+      'Cluster metadata.labels': { stage: name },
+      ...(name === prod && { [`${kubeadmSpec}.clusterConfiguration.imageRepository`]: 'localhost:5000/k8s' }),
+    };
     const [, , file = ''] = await lab.write(await installed().succeed(['generate', 'cluster', name, ...flags]), edits, safeguards);
     await rename(file, join(folder, `${name}.yaml`));
   }
@@ -64,10 +75,7 @@ async function expectRunning(runtime: object): Promise<void> {
 
 /** Writes a software file, as a person copies one to a worker without internet access. */
 async function copyBroken(program: string): Promise<void> {
-  const [software, file] = [
-    { version: `${program}-v9.9.9`, architecture: platformOf('linux').replace('linux-', '') },
-    join(softwareDir(), 'broken.tgz'),
-  ];
+  const [software, file] = [{ version: `${program}-v9.9.9`, architecture }, join(softwareDir(), 'broken.tgz')];
   const from = join(installed().home.root, program);
   await writeFile(from, `#!/bin/sh\necho "${program} needs a newer kernel" >&2; exit 1\n`, { mode: 0o755 });
   await writeTar(file, [{ name: `opt/slipway/bin/${program}`, from }]);
@@ -76,19 +84,57 @@ async function copyBroken(program: string): Promise<void> {
   onTestFinished(() => rm(path));
 }
 
+/** Serves the images of a software file under k8s/NAME, as a registry with copies of upstream's would. */
+async function startRegistry(address: string) {
+  const [folder, pulled] = [installed().home.root, new Set<string>()];
+  const [file = ''] = findSoftwareFiles({ version: releaseBefore, architecture }, softwareDir());
+  await promisify(execFile)('sh', ['-c', 'tar -xzOf "$1" var/lib/slipway/host/images.tar | tar -x', 'sh', file], { cwd: folder });
+  const index = z.object({
+    manifests: z.array(z.object({ digest: z.string(), mediaType: z.string(), annotations: z.record(z.string(), z.string()) })),
+  });
+  const { manifests } = index.parse(JSON.parse(await readFile(join(folder, 'index.json'), 'utf8')));
+  const server = createServer((request, response) => {
+    const [, name = '', kind, reference = ''] = /^\/v2\/k8s\/(.+)\/(manifests|blobs)\/([\w.:-]+)/.exec(request.url ?? '') ?? [];
+    const tagged = manifests.find(({ annotations }) => annotations['io.containerd.image.name']?.endsWith(`/${name}:${reference}`));
+    const digest = tagged?.digest ?? reference;
+    pulled.add(name);
+    const headers = { 'Docker-Content-Digest': digest, ...(kind === 'manifests' && { 'Content-Type': manifests[0]?.mediaType }) };
+    readFile(join(folder, 'blobs', digest.replace(':', '/'))).then(
+      (blob) => response.writeHead(200, { ...headers, 'Content-Length': blob.length }).end(blob),
+      () => response.writeHead(404).end(),
+    );
+  });
+  await once(server.listen(0, address), 'listening');
+  return { port: z.object({ port: z.number() }).parse(server.address()).port, pulled, close: () => server[Symbol.asyncDispose]() };
+}
+
 beforeAll(async () => {
   lab = await startHomeLab(installed().home.root, { count: 3, label: 'runtime' });
+  registry = await startRegistry(lab.freeAddress(1));
+  await onAll(`systemd-run socat TCP-LISTEN:5000,bind=127.0.0.1,fork TCP:${lab.freeAddress(1)}:${registry.port}`);
   await installed().succeed(lab.importHosts);
   await installed().succeed(await write({}));
   await onAll("echo '# by the owner' >>/etc/containerd/config.toml");
 }, 30 * 60_000);
-afterAll(() => lab[Symbol.asyncDispose]());
+afterAll(() => Promise.all([lab[Symbol.asyncDispose](), registry.close()]));
 
 test('one command lists what runs beside what is wanted', async () => {
   note(await installed().succeed(['get', 'software']));
   const { running: { kernel, ...running } = {}, wanted } = (await getSoftware()).find(({ cluster }) => cluster === prod) ?? {};
   expect([kernel, running]).toEqual([(await readFile('/proc/sys/kernel/osrelease', 'utf8')).trim(), wanted]);
   expect(await describe(prod)).not.toContain('SoftwareCurrent');
+});
+
+test('images can come from a registry, and say what they are', async () => {
+  expect([...registry.pulled]).toEqual(expect.arrayContaining(['etcd', 'kube-apiserver', 'kube-proxy', 'coredns']));
+  const users = (await onAll('ps -C coredns,pause -o uid=,comm=')).join('\n').replaceAll(/ +/g, ' ');
+  expect(users).toMatch(/65532 coredns[^]*65535 pause|65535 pause[^]*65532 coredns/);
+  const [said = ''] =
+    await onAll(`crictl inspecti ${networkPoliciesImage}; getcap $(find /var/lib/containerd -name coredns -type f | head -n 1)
+    find /var/lib/containerd -path '*/status.d/iptables' | xargs grep -h ^Package; cat /opt/slipway/sbom.cdx.json`);
+  for (const part of ['kubernetes-sigs/kube-network-policies', 'compiled with changes', 'cap_net_bind_service=ep', 'Package: iptables'])
+    expect(said).toContain(part);
+  for (const part of [`pkg:golang/k8s.io/kubernetes@${releaseBefore}`, 'pkg:deb/debian/iptables@']) expect(said).toContain(part);
 });
 
 test.for(['runc', 'containerd'])('a %s that does not start is taken back, and no other host gets it', slowly, async (program) => {

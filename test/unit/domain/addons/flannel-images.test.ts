@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { formerPoliciesRepository, networkPoliciesImage } from '../../../../api/versions.mjs';
 import {
   decideFlannelRestore,
   decideFlannelUpgrade,
@@ -65,4 +66,13 @@ test.each<Row<FlannelImages>>([
 ])('installing the add-ons %s', (_what, running, available, expected) => {
   expect(imagesToInstall({ running, available, pinned }, true)).toEqual(expected);
   expect(imagesToInstall({ running, available, pinned }, false)).toEqual({ flannel: expected.flannel });
+});
+
+test('a cluster with the former name of kube-network-policies keeps it on new Machines, and gets the new one with an upgrade', () => {
+  const running = { ...pinned, policies: networkPoliciesImage.replace(/^[^:]+/, formerPoliciesRepository) };
+  const facts = { running, available: [pinned.flannel, networkPoliciesImage], pinned: { ...pinned, policies: networkPoliciesImage } };
+  expect(imagesToFetch(facts)).toEqual([running.policies]);
+  expect(decideFlannelUpgrade({ ...facts, available: [...facts.available, running.policies] })).toMatchObject(
+    changed(facts.pinned, [networkPoliciesImage]),
+  );
 });
