@@ -46,8 +46,9 @@ export async function stageRuntime(
   const id = files.flatMap((file) => (file.which === 'named' ? file.id : [])).join(' ');
   if (found.includes(`runtime=${id}`)) return false;
   await runOn(host, 'copying its runtime', beginStagingScript(id), { signal, timeoutMs });
-  for (const { name, which, read } of files)
+  for (const { name, which, read } of files) {
     await sendTo(host, `copying ${name}`, receiveRuntimeScript(name, which), { signal, input: read() });
+  }
   return true;
 }
 

@@ -43,6 +43,7 @@ export async function lendKey(runner: Pick<CommandRunner, 'run'>, target: SshTar
     signal: AbortSignal.timeout(20_000),
     timeoutMs: 15_000,
   });
-  if (result.exitCode !== 0)
+  if (result.exitCode !== 0) {
     throw new CommandFailedError({ target, what: 'admitting a key for two minutes', result, next: 'No key was issued.' });
+  }
 }

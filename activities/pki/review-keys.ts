@@ -46,7 +46,6 @@ export async function reviewKeys(deps: Deps, request: Request, signal: AbortSign
     to.ca === undefined
       ? []
       : await Promise.all(withBundles.map(async ([version, kind]) => ({ kind, all: await read(bundleSchema, version, kind) })));
-  const has = (pem: string, keys: ClusterKeys | undefined): boolean => pem.includes(firstCertificate(keys?.ca.certificatePem ?? '-'));
   const issued = to.ca === undefined ? [] : await deps.kubeconfigs.list(cluster.uid);
   return describeDependents({
     'kubeconfigs; get them anew': issued
@@ -67,6 +66,8 @@ export async function reviewKeys(deps: Deps, request: Request, signal: AbortSign
     ),
   });
 }
+
+const has = (pem: string, keys: ClusterKeys | undefined): boolean => pem.includes(firstCertificate(keys?.ca.certificatePem ?? '-'));
 
 const withBundles = [
   ['admissionregistration.k8s.io/v1', 'ValidatingWebhookConfiguration'],

@@ -3,7 +3,6 @@ import { type RunningSoftware, type Versions, PROGRAMS, behindConditions, wanted
 import type { ViewFormat } from './list-views.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { listClusters, fetchCluster } from '../../client/temporal/clusters.ts';
-import { inBatches } from '../../activities/runtime/until-all-ended.ts';
 import { writeValue } from '../output.ts';
 import { writeData, writeStory } from '../terminal.ts';
 import { renderTable } from '../render/table.ts';
@@ -18,6 +17,9 @@ import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 
 /** Number of Machines that one request reads at the same time. */
 const perRequest = 50;
+const clustersAtOnce = 8;
+
+const split = <Item>(items: readonly Item[], size: number) => Map.groupBy(items, (_, index) => Math.floor(index / size)).values();
 
 /** The keys appear in JSON output, so they must not change. */
 type SoftwareView = RunningSoftware & {
@@ -31,10 +33,9 @@ type SoftwareView = RunningSoftware & {
 export async function listSoftware(clusters: readonly string[], { output, headers }: ViewFormat): Promise<void> {
   const items = await withTemporal(async (session) => {
     const names = clusters.length > 0 ? clusters : (await listClusters(session)).map(({ cluster }) => cluster.name);
-    const views = await inBatches(names, 8, async (name) => {
-      const state = await fetchCluster(session, name);
-      return readSoftware(session, state, state.machines);
-    });
+    const read = (name: string) => fetchCluster(session, name).then((state) => readSoftware(session, state, state.machines));
+    const views = [];
+    for (const batch of split(names, clustersAtOnce)) views.push(...(await Promise.all(batch.map(read))));
     return views.flat();
   });
   if (output === 'json' || output === 'yaml') return writeValue({ kind: 'List', items }, output);
@@ -71,11 +72,12 @@ export async function observeSoftware(session: TemporalSession, state: ClusterSt
 
 async function readSoftware(session: TemporalSession, state: ClusterState, machines: readonly Machine[]): Promise<readonly SoftwareView[]> {
   const { identity, allocation, desired } = state;
+  if (allocation === undefined) return [];
   const isSimulated = !abilitiesOf(desired.controlPlane.infrastructure).hasShell;
   const asked = isSimulated ? [] : machines.filter(({ phase }) => phase !== 'Pending').map(({ name }) => machineReference(state, name));
   const found: Record<string, RunningSoftware> = {};
-  for (let at = 0; allocation !== undefined && at < asked.length; at += perRequest) {
-    const input = { cluster: { identity, allocation }, machines: asked.slice(at, at + perRequest) };
+  for (const batch of split(asked, perRequest)) {
+    const input = { cluster: { identity, allocation }, machines: batch };
     const idPrefix = `cluster/${identity.name}/software`;
     Object.assign(found, await runWorkflow(session, { type: 'readSoftware', input, idPrefix, unchanged: 'nothing was changed' }));
   }

@@ -7,7 +7,7 @@ import { renderNext } from './next.ts';
 import { printableLine } from '../../domain/printable.ts';
 import { indent } from './text.ts';
 
-/** Largest number of lines that the CLI prints to explain one wait. `describe` prints a failed command's complete output separately. */
+/** Largest number of lines that the CLI prints to explain one wait, unless a person must decide on them. `describe` prints a failed command's complete output separately. */
 const mostReasons = 3;
 
 /**
@@ -19,7 +19,7 @@ export function renderWaits(waits: readonly ExplainedWait[], { now, colors }: { 
 }
 
 function renderWait(
-  { what, reasons, waitsFor, person, since, until, next }: ExplainedWait,
+  { operation, what, reasons, waitsFor, person, since, until, next }: ExplainedWait,
   { now, colors }: { readonly now: number; readonly colors: Colors },
 ): string {
   const times = [
@@ -29,9 +29,10 @@ function renderWait(
   ];
   return [
     `${colors.yellow('Waiting')}: ${what}${times.length === 0 ? '' : ` (${times.join(', ')})`}`,
-    ...explainWait({ reasons: person === true ? reasons : reasons.slice(0, mostReasons), ...defined({ waitsFor }) }).map(
-      (line) => `  ${printableLine(line)}`,
-    ),
+    ...explainWait({
+      reasons: person === true && operation === undefined ? reasons : reasons.slice(0, mostReasons),
+      ...defined({ waitsFor }),
+    }).map((line) => `  ${printableLine(line)}`),
     ...(next.length === 0 ? [] : [indent(renderNext(next), 2)]),
   ].join('\n');
 }

@@ -20,6 +20,7 @@ import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { templateHash } from '../rollout/machine-template.ts';
 import { controlPlanesOf } from '../state/machine.ts';
+import { describeRuntime } from '../../api/runtime.ts';
 
 export type ChangeRequest = Omit<OperationStart, 'verb' | 'scope' | 'unpatched'>;
 
@@ -212,9 +213,10 @@ export function touches({ object }: DesiredChange, { role, name }: Owner): boole
  */
 export function scopeOfChanges(changes: readonly DesiredChange[], before: DesiredCluster, after: DesiredCluster): NonNullable<Scope> {
   const names = new Set([...before.machineDeployments, ...after.machineDeployments].map(({ name }) => name));
+  const isOfAllHosts = describeRuntime(before.runtime) !== describeRuntime(after.runtime);
   const deployments = [...names]
     .map((name): Owner => ({ role: 'worker', name }))
-    .filter((owner) => changes.some((change) => touches(change, owner)));
+    .filter((owner) => isOfAllHosts || changes.some((change) => touches(change, owner)));
   const isAddedOrRemoved = (owner: Owner): boolean => [before, after].some((desired) => findDesired(desired, owner) === undefined);
   const isOfCluster =
     deployments.some(isAddedOrRemoved) || changes.some(({ object, effect }) => effect === 'nodes' || object.kind !== 'MachineDeployment');

@@ -30,6 +30,7 @@ beforeAll(async () => {
 });
 afterAll(() => installation?.remove());
 
+const read = (name: string) => readFile(join(dirname(realpathSync(options.command)), '..', 'dist', name), 'utf8');
 const slipway = (args: readonly string[], stdin = ''): Promise<CliResult> => installation.run(args, { ...options, stdin });
 
 test('the installed slipway command prints its version and its help, and runs setup --check', async () => {
@@ -51,7 +52,6 @@ test('the installed command generates a manifest, and refuses an invalid one wit
 });
 
 test('the package lists its libraries, with their licences', async () => {
-  const read = (name: string) => readFile(join(dirname(realpathSync(options.command)), '..', 'dist', name), 'utf8');
   expect(await read('sbom.cdx.json')).toContain('"purl": "pkg:npm/%40temporalio/client@');
   expect(await read('THIRD-PARTY-LICENSES.txt')).toMatch(/^commander [\d.]+ \(MIT\)\n\n\(The MIT License\)/m);
 });

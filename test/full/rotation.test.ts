@@ -39,7 +39,8 @@ async function expectServing(): Promise<void> {
 }
 
 beforeAll(async () => {
-  expect(await apply(undefined)).toMatchObject({ code: 0 });
+  const { code, stderr } = await apply(undefined);
+  if (code !== 0) throw new Error(stderr);
   kubectl = await kubectlFor(installed(), cluster);
   stolen = await stealKeys(installed(), cluster, (await installed().succeed(['backup', 'create', cluster])).trim());
 }, 10 * 60_000);
@@ -57,8 +58,9 @@ test('a rotation is aborted at its gate, and the cluster has only its old keys a
 test('single keys are replaced while Machines are replaced and added, and cannot come back', { timeout: 25 * 60_000 }, async () => {
   await apply({ ca: 1, etcdCa: 1, ssh: 1 }, '--detach');
   await untilGate();
-  for (const { name } of await getMachines(installed(), cluster))
+  for (const { name } of await getMachines(installed(), cluster)) {
     await installed().succeed(['delete', 'machine', name, '--yes', '--detach']);
+  }
   const before = (await getNodes(kubectl)).map(({ metadata }) => metadata.name);
   await untilTrue(
     'the replacements',

@@ -28,8 +28,9 @@ export async function rotateKeys(input: Input): Promise<StepReport> {
     await run.phase('keys in the store', ({ quick }) => quick.advanceKeys(task));
     if (phase === 'review') return { review: await review(input, run, hasApi) };
     if (phase !== 'clean') await visitMachines(input, run);
-    if (hasApi && (phase === 'trust' || phase === 'clean'))
+    if (hasApi && (phase === 'trust' || phase === 'clean')) {
       await run.phase('keys in ConfigMaps', ({ quick }) => quick.publishAuthorities(task));
+    }
     return { visited: machines.map(({ uid }) => uid), did: `finished the phase ${phase}` };
   });
 }

@@ -165,8 +165,9 @@ test('all keys are replaced under writes, although the worker is killed in each 
     /tokens in Secrets.*default\/ci/,
     /Pods that.*kube-system\/client-/,
     /ValidatingWebhookConfiguration\/policy/,
-  ])
+  ]) {
     expect(said).toMatch(part);
+  }
   expect([await findOpen(), await readClients()]).toEqual([everyKey, 'ok\n'.repeat(6)]);
 
   await installed().succeed([...(await write({ all: 1, restartPods: true })), '--detach']);

@@ -132,8 +132,9 @@ test('images can come from a registry, and say what they are', async () => {
   const [said = ''] =
     await onAll(`crictl inspecti ${networkPoliciesImage}; getcap $(find /var/lib/containerd -name coredns -type f | head -n 1)
     find /var/lib/containerd -path '*/status.d/iptables' | xargs grep -h ^Package; cat /opt/slipway/sbom.cdx.json`);
-  for (const part of ['kubernetes-sigs/kube-network-policies', 'compiled with changes', 'cap_net_bind_service=ep', 'Package: iptables'])
+  for (const part of ['kubernetes-sigs/kube-network-policies', 'compiled with changes', 'cap_net_bind_service=ep', 'Package: iptables']) {
     expect(said).toContain(part);
+  }
   for (const part of [`pkg:golang/k8s.io/kubernetes@${releaseBefore}`, 'pkg:deb/debian/iptables@']) expect(said).toContain(part);
 });
 
@@ -177,4 +178,5 @@ test("the releases and the owner's settings survive an upgrade, and a new Machin
 test("`default` goes back to Slipway's release", slowly, async () => {
   await installed().succeed(await write({ runc: 'default' }, versions.kubernetes));
   await expectRunning({ containerd: named.containerd });
+  expect(await describe(prod)).not.toContain('SoftwareCurrent');
 });

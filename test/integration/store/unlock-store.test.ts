@@ -111,16 +111,16 @@ describe('a store that has secrets but no record of its key', () => {
   });
 });
 
-describe('changing the key', () => {
-  async function beforeChange() {
-    const [used, next] = [await usedStore(), await newHost()];
-    for (const name of ['a', 'b']) await used.store.put(name, used.box.encrypt(`secret ${name}`, name));
-    await loadStoreKey(next.path);
-    const read = async (source: KeySource, name: string) =>
-      (await unlockStore(used.store, source)).decrypt((await used.store.get(name)) ?? Buffer.of(), name).toString();
-    return { ...used, next, read };
-  }
+async function beforeChange() {
+  const [used, next] = [await usedStore(), await newHost()];
+  for (const name of ['a', 'b']) await used.store.put(name, used.box.encrypt(`secret ${name}`, name));
+  await loadStoreKey(next.path);
+  const read = async (source: KeySource, name: string) =>
+    (await unlockStore(used.store, source)).decrypt((await used.store.get(name)) ?? Buffer.of(), name).toString();
+  return { ...used, next, read };
+}
 
+describe('changing the key', () => {
   test('the old key opens nothing afterwards, and names and sealed values stay valid through two changes', async () => {
     const [{ store, first, box, next, read }, third] = [await beforeChange(), await newHost()];
     expect(await changeStoreKey(store, first, next.path)).toBe(2);

@@ -26,7 +26,7 @@ describe('shell completion from the command tree', () => {
     ['get ', kinds],
     ['rollout ', ['status', 'pause', 'resume', 'restart', 'history', 'undo']],
     ['adopt ', ['kubeadm', 'cluster']],
-    ['approve cluster demo --gate ', ['control-plane', 'after-canary']],
+    ['approve cluster demo --gate ', ['control-plane', 'after-canary', 'old-keys']],
     ['generate ', expect.arrayContaining(['cluster', 'remediation-policy'])],
     ['generate addon me', expect.arrayContaining(['metallb', 'metrics-server'])],
     ['completion ', ['bash', 'zsh', 'fish']],

@@ -286,7 +286,7 @@ describe('kubeadm init, in three runs', () => {
   ])('with the options %j, init points kubelet.conf at the rotating client certificate in %s', (options, folder) => {
     const [line = ''] = script('init', options)
       .split('\n')
-      .filter((each) => each.includes('sed -i'));
+      .filter((each) => each.includes('sed -i') && each.includes('kubelet.conf'));
     const file = join(scratchOfTest(), 'kubelet.conf');
     writeFileSync(file, 'users:\n- name: default-auth\n  user:\n    client-certificate-data: QUJD\n    client-key-data: REVG\n');
     execFileSync('sh', ['-eu'], { input: line.replace('/etc/kubernetes/kubelet.conf', file) });

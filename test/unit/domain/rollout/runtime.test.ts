@@ -26,7 +26,7 @@ test('a runtime goes to one Machine at a time, workers first, and replaces none'
 
 test('a release that the manifest leaves out stays, and "default" takes it away', () => {
   const done = finish(begun);
-  expect(updates(apply(done, { containerd: 'v2.9.0' }))[0]?.brings).toBe('containerd v2.9.0, runc v9.0.0');
+  expect(updates(apply(done, { containerd: 'v2.9.0' }))[0]?.reasons[0]).toBe('containerd v2.9.0, runc v9.0.0');
   expect(finish(apply(done, { runc: 'default' })).machines.map(({ runtime }) => runtime)).toEqual(done.machines.map(() => undefined));
 });
 

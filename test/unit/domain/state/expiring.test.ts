@@ -55,7 +55,13 @@ describe('a cluster whose certificates expire soon', () => {
     );
     expect(clusterConditions(told).controlPlane.conditions[0]).toEqual(clusterConditions(state).controlPlane.conditions[0]);
     expect(currentNotices(told, now)).toEqual([
-      { kind: 'CertificatesExpire', next: [], subject: state.desired.controlPlane.name, since: now, reasons: [message] },
+      {
+        kind: 'CertificatesExpire',
+        next: [expect.stringContaining('rotateKeys.all')],
+        subject: state.desired.controlPlane.name,
+        since: now,
+        reasons: [message],
+      },
     ]);
     expect(recordHealth(told, report, now + day)).toBe(told);
     expect(forgetQuorumLost(told)).toBe(told);
