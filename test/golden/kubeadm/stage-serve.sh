@@ -13,6 +13,11 @@ trap 'slipway_code=$?; [ $slipway_code -eq 0 ] || slipway_words >&2; exit $slipw
 if [ -f /var/lib/slipway/bootstrap/complete ]; then rm -f /etc/kubernetes/bootstrap-kubelet.conf; exit 0; fi
 install -m 0600 /etc/kubernetes/admin.conf /var/lib/slipway/bootstrap/discovery.conf
 kubeadm join --config /var/lib/slipway/bootstrap/kubeadm.yaml --skip-phases=preflight,control-plane-prepare/download-certs,control-plane-prepare/certs,control-plane-prepare/kubeconfig,check-etcd,kubelet-start,etcd-join,kubelet-wait-bootstrap,control-plane-join/etcd,control-plane-join/mark-control-plane,wait-control-plane
+signer=ca.crt
+if [ "$(grep -c 'END CERTIFICATE' /etc/kubernetes/pki/ca.crt)" -gt 1 ]; then signer=ca-signing.crt; sed '/END CERTIFICATE/q' /etc/kubernetes/pki/ca.crt >/etc/kubernetes/pki/$signer; fi
+if grep -qs "cluster-signing-cert-file=/etc/kubernetes/pki/ca" /etc/kubernetes/manifests/kube-controller-manager.yaml && ! grep -q "signing-cert-file=/etc/kubernetes/pki/$signer" /etc/kubernetes/manifests/kube-controller-manager.yaml; then
+  sed -i "s|\(cluster-signing-cert-file=/etc/kubernetes/pki/\).*|\1$signer|" /etc/kubernetes/manifests/kube-controller-manager.yaml
+fi
 echo "[slipway] Waiting for the API server of this Machine"
 deadline=$(($(date +%s) + 240))
 until curl --silent --show-error --fail-with-body --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key https://172.30.4.10:6443/readyz >/dev/null 2>&1; do
