@@ -57,7 +57,8 @@ grep -qsxF "$from" logins || { { tail -n 7 logins 2>/dev/null || true; echo "$fr
 
 /** Gives a host these rules, now and at each boot. Keeps the former rules if the kernel refuses them. */
 export function setFirewallScript(rules: string, addresses: readonly string[]): string {
-  return `set -eu
+  return `# shellcheck disable=SC2034
+set -eu
 PATH=$PATH:/usr/sbin:/sbin
 rules=${quote(rules)}
 echo "$rules" | nft --check -f -

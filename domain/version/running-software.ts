@@ -41,7 +41,9 @@ export function wantedSoftware(desired: DesiredCluster, machine: Machine): Versi
   const { version } = findOwner(desired, machine) ?? machine;
   const { version: ofCluster, clusterConfiguration } = desired.controlPlane;
   const isKnown = supportedMinors().some((minor) => ofCluster.startsWith(`${minor}.`));
-  const etcd = machine.role === 'worker' ? undefined : etcdOf({ version, ...defined({ imageTag: clusterConfiguration.etcd.imageTag }) });
+  const { imageTag, imageRepository = clusterConfiguration.imageRepository } = clusterConfiguration.etcd;
+  const isKubeadmsChoice = imageRepository !== undefined && imageTag === undefined;
+  const etcd = machine.role === 'worker' || isKubeadmsChoice ? undefined : etcdOf({ version, ...defined({ imageTag }) });
   const { containerd, runc, cniPlugins, flannel } = versions;
   return defined({
     kubelet: version,

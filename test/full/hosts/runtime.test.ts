@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { releaseBefore } from '../../../api/kubernetes-releases.mjs';
-import { networkPoliciesImage, versions } from '../../../api/versions.mjs';
+import { networkPoliciesImage, releaseOf, versions } from '../../../api/versions.mjs';
 import { findSoftwareFiles, nameSoftwareFile } from '../../../config/software-files.mjs';
 import { platformOf, softwareDir } from '../../../config/tool-paths.mjs';
 import { writeTar } from '../../../setup/tar-files.mjs';
@@ -49,7 +49,12 @@ async function write(runtime: object, version = releaseBefore): Promise<readonly
     const edits = {
       'MachineDeployment spec.replicas': workers,
       'Cluster metadata.labels': { stage: name },
-      ...(name === prod && { [`${kubeadmSpec}.clusterConfiguration.imageRepository`]: 'localhost:5000/k8s' }),
+      ...(name === prod && {
+        [`${kubeadmSpec}.clusterConfiguration`]: {
+          imageRepository: 'localhost:5000/k8s',
+          etcd: { local: { imageTag: releaseOf(releaseBefore).etcdImageTag } },
+        },
+      }),
     };
     const [, , file = ''] = await lab.write(await installed().succeed(['generate', 'cluster', name, ...flags]), edits, safeguards);
     await rename(file, join(folder, `${name}.yaml`));

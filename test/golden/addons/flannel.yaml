@@ -1,3 +1,39 @@
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: slipway-flannel-own-node
+spec:
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - ""
+        apiVersions:
+          - "*"
+        operations:
+          - UPDATE
+        resources:
+          - nodes/status
+  matchConditions:
+    - name: flannel
+      expression: request.userInfo.username == "system:serviceaccount:kube-flannel:flannel"
+  validations:
+    - expression: request.userInfo.?extra[?"authentication.kubernetes.io/node-name"].orValue([])
+        == [object.metadata.name]
+      message: flannel may change only the Node on which it runs
+    - expression: object.metadata.?labels == oldObject.metadata.?labels &&
+        object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences
+        && object.metadata.?finalizers == oldObject.metadata.?finalizers
+      message: flannel may not change a Node's labels, owners or finalizers
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: slipway-flannel-own-node
+spec:
+  policyName: slipway-flannel-own-node
+  validationActions:
+    - Deny
+---
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -179,10 +179,13 @@ describe('set-up', () => {
     expect((await readdir(host.cache)).toSorted()).toEqual(['logs', 'temporal']);
   });
 
-  test('set-up for the demo needs every part but node-problem-detector', async () => {
+  test('set-up for the demo needs every part but node-problem-detector and crictl', async () => {
     const checks = await Promise.all([[], ['--for-demo']].map((flags) => host.run(['--check', '--only', 'image', ...flags])));
     const [all = [], forDemo = []] = checks.map(({ stdout }) => stdout.split('\n'));
-    expect(all.filter((line) => !forDemo.includes(line))).toEqual([`missing  node-problem-detector ${versions.nodeProblemDetector}`]);
+    expect(all.filter((line) => !forDemo.includes(line))).toEqual([
+      `missing  node-problem-detector ${versions.nodeProblemDetector}`,
+      expect.stringMatching(/^missing +crictl /),
+    ]);
   });
 
   test('set-up uses a program in PATH only if it has the right version', async () => {

@@ -59,6 +59,7 @@ describe('the Go module that pins a build', () => {
       { ...shared, modules: { ...shared.modules, 'github.com/flannel-io/flannel': versions.flannel } },
       policies,
       shared,
+      { ...shared, modules: { ...shared.modules, 'sigs.k8s.io/cri-tools': versions.crictl } },
     ]);
   });
 

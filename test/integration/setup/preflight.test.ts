@@ -61,7 +61,7 @@ describe('arguments of set-up', () => {
   test('without arguments, set-up prepares everything that Slipway needs for the default Kubernetes version', () => {
     const wanted = parseSetupArguments([]);
     expect(wanted.otherVersions).toEqual([]);
-    expect([...wanted.only]).toEqual(['packages', 'tools', 'docker', 'image', 'hosts']);
+    expect([...wanted.only]).toEqual(['packages', 'tools', 'server', 'docker', 'image', 'hosts']);
     expect(wanted).toMatchObject({ check: false, help: false, kubernetesVersion: versions.kubernetes });
   });
 

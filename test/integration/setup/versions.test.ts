@@ -71,7 +71,8 @@ describe('parts of the machine images', () => {
   });
 
   test('the download URL of a release contains version, system and processor', () => {
-    const [temporal, kubectl] = hostParts({ release: releaseOf('v1.33.13'), platform: 'darwin-arm64' });
+    const forMac = hostParts({ release: releaseOf('v1.33.13'), platform: 'darwin-arm64' });
+    const [temporal, kubectl] = ['temporal', 'kubectl'].map((name) => forMac.find((part) => part.name === name));
     expect(kubectl?.released[0]?.url).toBe('https://dl.k8s.io/release/v1.33.13/bin/darwin/arm64/kubectl');
     expect(temporal?.released[0]?.url).toMatch(/\/v1\.9\.1\/temporal_cli_1\.9\.1_darwin_arm64\.tar\.gz$/);
   });
