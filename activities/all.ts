@@ -167,7 +167,7 @@ export function createActivities(services: Services, deps: Deps) {
     ...createHelmActivities({ ...services, apiClients }),
     ...createFlannelActivities({
       ...services,
-      namesNodeAddress: async (cluster) => (await inventory.listOf(cluster)).some((entry) => entry.host.nodeAddress !== undefined),
+      isOnHosts: async (cluster) => (await inventory.listOf(cluster)).length > 0,
     }),
 
     ...createBackupActivities(onHosts, deps.workerVersion),

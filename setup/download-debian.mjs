@@ -47,7 +47,17 @@ export async function downloadDebian({ packages, arch, work, log }) {
   const [own] = await sourcesOfHost();
   await (own === undefined ? writeFile(join(sources, 'debian.list'), usualSources) : copyFile(own, join(sources, basename(own))));
   const proxy = proxyForContainer();
-  const inContainer = ['run', '--rm', '--name', containerName('apt'), ...proxy.flags, `--volume=${work}:/work`, '--workdir=/work', image];
+  const inContainer = [
+    'run',
+    '--rm',
+    '--name',
+    containerName('apt'),
+    '--security-opt=label=disable',
+    ...proxy.flags,
+    `--volume=${work}:/work`,
+    '--workdir=/work',
+    image,
+  ];
   try {
     const args = ['sh', arch, ...packages];
     await ((await findApt()) === 'host'

@@ -71,6 +71,7 @@ export const slowParts = {
   'hosts-adopt': full('hosts/adopt-from-backup', 'hosts/release'),
   rotation: full('hosts/rotation', 'rotation'),
   'hosts-runtime': full('hosts/runtime'),
+  'hosts-home-router': full('hosts/home-router'),
   'hosts-confined': full('hosts/confined'),
   'hosts-network': full('hosts/egress', 'hosts/jump-host', 'hosts/two-networks'),
   'hosts-endpoint': full('hosts/load-balancer', 'hosts/kube-vip', 'hosts/replace-load-balancer'),

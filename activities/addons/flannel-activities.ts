@@ -28,14 +28,14 @@ const pinned = { flannel: flannelImage, policies: networkPoliciesImage };
 type Dependencies = {
   readonly provider: { readonly images: Pick<Images, 'list' | 'carry'> };
   readonly workload: Pick<WorkloadCluster, 'readObjects' | 'apply'>;
-  /** True if the user has named the node address of one of the cluster's hosts. */
-  readonly namesNodeAddress?: (cluster: ClusterScope['cluster']) => Promise<boolean>;
+  /** On hosts flannel must be told the Node's address. By itself it prefers the endpoint's virtual address to a leased one. */
+  readonly isOnHosts?: (cluster: ClusterScope['cluster']) => Promise<boolean>;
 };
 
 type Network = ClusterScope & { readonly podCIDR: string; readonly apiServerPort: number };
 
 /** Installs and upgrades flannel, and copies its images between Machines. Each activity is idempotent. */
-export function createFlannelActivities({ provider, workload, namesNodeAddress = async () => false }: Dependencies) {
+export function createFlannelActivities({ provider, workload, isOnHosts = async () => false }: Dependencies) {
   const readContainers = async (scope: ClusterScope): Promise<Containers> => {
     const found: unknown[] = [];
     const query = { apiVersion: 'apps/v1', kind: 'DaemonSet', ...flannelPlace };
@@ -43,9 +43,9 @@ export function createFlannelActivities({ provider, workload, namesNodeAddress =
     return found.length === 0 ? [] : daemonSet.parse(found[0]).spec.template.spec.containers;
   };
   const readRunning = async (scope: ClusterScope): Promise<FlannelImages | undefined> => imagesOf(await readContainers(scope));
-  /** Moves a running flannel to the Nodes' addresses when the cluster gets its first host with a named one. Keeps a user's own --iface. */
+  /** Moves the flannel of an earlier release to the Nodes' addresses. Keeps a user's own --iface. */
   const followNodeAddresses = async (scope: ClusterScope): Promise<void> => {
-    if (!(await namesNodeAddress(scope.cluster))) return;
+    if (!(await isOnHosts(scope.cluster))) return;
     const running = await readContainers(scope);
     const images = imagesOf(running);
     if (images === undefined || running.some(({ args = [] }) => args.some((arg) => arg.startsWith('--iface')))) return;
@@ -79,7 +79,7 @@ export function createFlannelActivities({ provider, workload, namesNodeAddress =
       // Asks the Machine only for a new container, because a Machine that is down must not block other changes of the add-ons.
       const isComplete = running !== undefined && (!hasPolicies || running.policies !== undefined);
       const images = imagesToInstall({ running, available: isComplete ? [] : await list(request), pinned }, hasPolicies);
-      await workload.apply(apiAccess(request), objectsOf(request, images, await namesNodeAddress(request.cluster)), cancellationSignal());
+      await workload.apply(apiAccess(request), objectsOf(request, images, await isOnHosts(request.cluster)), cancellationSignal());
     },
 
     /** Prepares flannel for a new Machine. Copies the images that it lacks from the first Machine of `from` that answers and has them. */
@@ -132,9 +132,7 @@ export function createFlannelActivities({ provider, workload, namesNodeAddress =
     /** Starts the rolling update of the DaemonSet, unless a user has removed it meanwhile. Keeps flannel's ConfigMap, as kubeadm keeps the Corefile. */
     async updateFlannel(request: Network & { readonly images: FlannelImages }): Promise<void> {
       if ((await readRunning(request)) === undefined) return;
-      const objects = objectsOf(request, request.images, await namesNodeAddress(request.cluster)).filter(
-        ({ kind }) => kind !== 'ConfigMap',
-      );
+      const objects = objectsOf(request, request.images, await isOnHosts(request.cluster)).filter(({ kind }) => kind !== 'ConfigMap');
       await workload.apply(apiAccess(request), objects, cancellationSignal());
     },
   });

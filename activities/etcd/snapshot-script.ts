@@ -8,7 +8,7 @@ import { etcdctl } from './etcdctl.ts';
  * Folder for snapshots on a Machine. It belongs to root with mode 0700, and is under /var because there is enough
  * space.
  */
-const SNAPSHOTS = '/var/lib/slipway/backups';
+const SNAPSHOTS = '/var/lib/slipway/snapshots';
 
 export const snapshotFolder = (id: string): string => `${SNAPSHOTS}/${id}`;
 export const snapshotOperation = (id: string): string => `etcd-snapshot-${id}`;

@@ -18,6 +18,7 @@ import { pinJumpHost } from './pin-jump-host.ts';
 import { NoHostKeyError, readHostKey } from './read-host-key.ts';
 import { createRunOnHost } from './run-on-host.ts';
 import { checkTunnel } from './tunnel.ts';
+import { removeLoginScript } from '../../domain/hosts/own-login.ts';
 
 const keyTimeoutMs = 10_000;
 /** Timeout for giving a host's kubelet a new address. That restarts the kubelet, which can be slow to stop. */
@@ -101,6 +102,12 @@ export async function addHost({
   // the checks then finds the conflict.
   await inventory.save(host, privateKey, jumpLogin ?? 'none');
   await inventory.noteAddress(host, known?.host);
+  const replaced = known?.host.ownKey;
+  if (replaced !== undefined && replaced !== host.ownKey) {
+    await withKey({ privateKey, hostKey: host.hostKey, jump }, (runner) =>
+      createRunOnHost(runner)(host, "removing Slipway's former key", removeLoginScript(replaced), { signal, timeoutMs: moveTimeoutMs }),
+    );
+  }
   const findings = [...judgeHost({ ...known, host, ...look, others: await inventory.list() }), ...ofTunnel];
   return {
     host: await inventory.update(host.name, (before) => ({ ...before, findings, ...defined({ facts }) })),

@@ -13,7 +13,7 @@ import { HostPowerError } from './errors.ts';
 import { hostTarget } from './host-target.ts';
 import type { HostDeps } from './inventory.ts';
 import { lookAtHost } from './look-at-host.ts';
-import { isOff } from './power.ts';
+import { isOff, checkPower } from './power.ts';
 import type { testReachBetween } from './reach-between.ts';
 import { checkTunnel } from './tunnel.ts';
 
@@ -72,7 +72,7 @@ export async function checkHosts(
           ? (await isResting(entry, look.failure, signal))
             ? withRest(entry.host)
             : [look.failure]
-          : [...judgeHost({ ...entry, ...look, others }), ...between, ...ofTunnel];
+          : [...judgeHost({ ...entry, ...look, others }), ...between, ...ofTunnel, ...(await checkPower(entry.host, signal))];
       // Does not store the problems found on a host that a cluster uses, because they would be outdated once the host is cleaned.
       // A failing jump host is not stored either, because the host would stay in quarantine when the jump host is back.
       const isUnknown = 'failure' in look && look.failure.check === 'jump-host';

@@ -1,7 +1,7 @@
 const reasons: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'nothing listens there',
   ECONNRESET: 'it closed the connection',
-  EHOSTUNREACH: 'there is no route to the host, or it is off',
+  EHOSTUNREACH: `there is no route to the host, or it is off${process.platform === 'darwin' ? ', or Node.js lacks consent in Privacy & Security > Local Network' : ''}`,
   ENETUNREACH: "there is no route to the host's network",
   ENOTFOUND: 'the name does not resolve',
   EAI_AGAIN: 'no name server answers',

@@ -20,6 +20,10 @@ import { discardHost, removeUnknown } from '../provisioner/order-hosts.ts';
 import { admitReinstalled, giveUpReinstall, runReinstall } from './reinstall-host.ts';
 import { projectHosts, withComingHosts, type ComingHost, type HostTurn, type ProjectedHosts } from '../../domain/plan/project-hosts.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { defined } from '../../api/defined.ts';
+import { hostTarget } from './host-target.ts';
+import { removeLoginScript } from '../../domain/hosts/own-login.ts';
+import { SshError } from '../ssh/errors.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
 export function createInventoryActivities(deps: {
@@ -101,10 +105,10 @@ export function createInventoryActivities(deps: {
     /**
      * Removes a host from the inventory. If a provisioner created the machine, asks it to delete the machine, even one that is not in the
      * inventory.
-     * @returns the name of the provisioner's pool, if there is one
+     * @returns the name of the provisioner's pool, if there is one, and what has become of a login that Slipway has installed
      * @throws HostNotFoundError, HostInUseError
      */
-    async removeHost({ name }: { readonly name: string }): Promise<{ readonly pool?: string }> {
+    async removeHost({ name }: { readonly name: string }): Promise<{ readonly pool?: string; readonly login?: 'removed' | 'left' }> {
       const entry = (await inventory.list()).find(({ host }) => host.name === name);
       if (entry?.host.ordered !== undefined) {
         if (stateOfHost(entry).state === 'being removed') return { pool: entry.host.pool };
@@ -114,8 +118,9 @@ export function createInventoryActivities(deps: {
       }
       const pool = entry === undefined ? await removeUnknown(inventory, name) : undefined;
       if (pool !== undefined) return { pool };
+      const login = entry?.claim === undefined ? entry && (await removeLogin(runner, entry.host)) : undefined;
       await inventory.remove(name);
-      return {};
+      return defined({ login });
     },
 
     listPools: (_request: Record<string, never>): Promise<readonly PoolState[]> => inventory.pools.list(),
@@ -158,6 +163,20 @@ export function createInventoryActivities(deps: {
       return true;
     },
   };
+}
+
+async function removeLogin(runner: CommandRunner, host: Host): Promise<'removed' | 'left' | undefined> {
+  if (host.ownKey === undefined) return undefined;
+  try {
+    const { exitCode } = await runner.run(hostTarget(host), removeLoginScript(host.ownKey), {
+      signal: cancellationSignal(),
+      timeoutMs: 10_000,
+    });
+    return exitCode === 0 ? 'removed' : 'left';
+  } catch (error) {
+    if (error instanceof SshError) return 'left';
+    throw error;
+  }
 }
 
 /** Removes a host's commands from an activity's result, because they may contain a password and Temporal's history shows results. */

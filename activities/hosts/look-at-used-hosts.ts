@@ -8,6 +8,7 @@ import type { HostDeps } from './inventory.ts';
 import { switchOnAgain } from './power.ts';
 import { quarantineActor } from './quarantine.ts';
 import { answers } from './run-on-host.ts';
+import { restoreClusterKeyScript } from '../../domain/hosts/machine-scripts.ts';
 
 const lookTimeoutMs = 5_000;
 /** Milliseconds during which the problems of a newly claimed host are ignored, because its setup may still be running. */
@@ -18,7 +19,8 @@ const sideBySide = 50;
 
 /**
  * Records outages that the cluster health check cannot see: a host in use that does not answer over SSH, or one stopped load balancer host
- * out of several. Also powers on load balancer hosts that are off, unless they are cordoned or have no power commands.
+ * out of several. Also powers on load balancer hosts that are off, unless they are cordoned or have no power commands, and gives a Machine's host
+ * its cluster's key back.
  */
 export async function lookAtUsedHosts({ inventory, runner }: HostDeps, signal: AbortSignal, now = Date.now): Promise<void> {
   const used = (await inventory.list()).filter(
@@ -47,7 +49,7 @@ export async function lookAtUsedHosts({ inventory, runner }: HostDeps, signal: A
 const noAnswer = 'it does not answer by SSH';
 
 async function findSilence(runner: CommandRunner, host: Host, signal: AbortSignal): Promise<string | undefined> {
-  return (await answers(runner, host, signal)) ? undefined : noAnswer;
+  return (await answers(runner, host, signal, restoreClusterKeyScript(host.user))) ? undefined : noAnswer;
 }
 
 async function findOutage(runner: CommandRunner, host: Host, signal: AbortSignal): Promise<string | undefined> {

@@ -3,7 +3,8 @@ import { promisify } from 'node:util';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { HostPower } from '../../api/host-pool.ts';
 import type { Host } from '../../domain/hosts/host.ts';
-import { isPoweredOff } from '../../domain/hosts/power-status.ts';
+import { fail, warn, type HostFinding } from '../../domain/hosts/host-finding.ts';
+import { readPowerStatus } from '../../domain/hosts/power-status.ts';
 import { HostPowerError } from './errors.ts';
 
 const timeoutMs = 30_000;
@@ -13,7 +14,21 @@ const timeoutMs = 30_000;
  * disconnected, but still running.
  */
 export async function isOff(host: Host, signal: AbortSignal): Promise<boolean> {
-  return isPoweredOff(await runPower(host, 'status', signal));
+  return readPowerStatus(await runPower(host, 'status', signal)) === 'off';
+}
+
+/** Tries the status command of a host that answers. */
+export async function checkPower(host: Host, signal: AbortSignal): Promise<readonly HostFinding[]> {
+  if (host.power?.status === undefined) return [];
+  const next = 'Correct power.status in its SSHHostPool: it must print the state of this host, such as "on" or "off".';
+  try {
+    const status = readPowerStatus(await runPower(host, 'status', signal));
+    if (status === 'off') return [fail('power', 'it answers, but its status command says that it is off', next)];
+    return status === 'on' ? [] : [warn('power', 'its status command says neither on nor off, so Slipway will never switch it on', next)];
+  } catch (error) {
+    if (!(error instanceof HostPowerError)) throw error;
+    return [warn('power', error.message, next)];
+  }
 }
 
 /**

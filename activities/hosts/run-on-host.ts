@@ -53,9 +53,9 @@ export const answerTimeoutMs = 5_000;
  * the next command on it reports that problem.
  * @throws SshJumpHostError, instead of returning false, so that callers do not power-cycle a host whose jump host has failed
  */
-export async function answers(runner: Pick<CommandRunner, 'run'>, host: Host, signal: AbortSignal): Promise<boolean> {
+export async function answers(runner: Pick<CommandRunner, 'run'>, host: Host, signal: AbortSignal, script = 'true'): Promise<boolean> {
   try {
-    await runner.run(hostTarget(host), 'true', { signal, timeoutMs: answerTimeoutMs });
+    await runner.run(hostTarget(host), script, { signal, timeoutMs: answerTimeoutMs });
     return true;
   } catch (error) {
     if (!(error instanceof SshError) || error instanceof SshJumpHostError) throw error;

@@ -36,13 +36,13 @@ function registerAdd(command: Command): void {
   command
     .summary('add a host, or update its settings')
     .description(
-      'Adds a host and checks it. Slipway must be able to log in and become root. For a known host, updates the given settings.\n' +
-        'The first time, you must confirm the host key. This command prints its fingerprint on the host:\n' +
+      'Adds hosts and checks them. Your own ssh logs in, and installs a login for Slipway. For a known host, updates the given settings.\n' +
+        'With --key-file, Slipway uses that key instead, and you must confirm the host key. This prints its fingerprint on the host:\n' +
         '  ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub',
     )
-    .argument('<address>', 'IP address or DNS name')
-    .requiredOption('--user <user>', 'root, or a user who may run sudo without a password')
-    .requiredOption('--key-file <file>', 'private SSH key of that user; it is stored encrypted, so its passphrase is needed only now')
+    .argument('<address...>', 'IP address, DNS name, or without --key-file a name of your ssh')
+    .option('--user <user>', 'root, or a user who may run sudo; with --key-file without a password')
+    .option('--key-file <file>', 'private SSH key of that user; it is stored encrypted, so its passphrase is needed only now')
     .option('--port <port>', 'SSH port (default: 22)')
     .option('--node-address <ip|cidr>', 'address for Kubernetes, or its network, which later hosts of the pool inherit; "none" removes it')
     .option('--name <name>', 'name of the host in Slipway (default: its address)')
@@ -55,7 +55,7 @@ function registerAdd(command: Command): void {
     .option('--jump-fingerprint <sha256>', "expected fingerprint of the jump host's key")
     .option(...trust)
     .option(...reasonFlag)
-    .action(async (address: string, flags: AddFlags) => (await import('../hosts/add-hosts.ts')).addHost(address, flags));
+    .action(async (addresses: readonly string[], flags: AddFlags) => (await import('../hosts/add-hosts.ts')).addHosts(addresses, flags));
 }
 
 function registerImport(command: Command): void {
@@ -72,6 +72,8 @@ function registerImport(command: Command): void {
     )
     .option('--user <user>', 'default for hosts that have none in the file')
     .option('--key-file <file>', 'default for hosts that have none in the file')
+    .addOption(new Option('--own-login', 'let your ssh install a login for Slipway on each host, as "host add" does').conflicts('keyFile'))
+    .option('--group <name>', 'only the hosts of this group of an Ansible inventory')
     .option('--pool <pool>', 'default for hosts that have none in the file')
     .option('--jump <[user@]host[:port]>', 'default for hosts that have none in the file')
     .option('--jump-key-file <file>', 'default for jump hosts that have none in the file')

@@ -8,19 +8,22 @@ import { nameFiles, readManifests } from '../change/manifest-input.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { addByOwnSsh } from './own-ssh.ts';
 import { readPrivateKey } from './private-key.ts';
 import { readHosts } from './read-hosts.ts';
 import { tellAdded, terminalDialog } from './terminal-dialog.ts';
 import { warnIfOpen } from '../local/closing.ts';
 import { localHome } from '../../client/local/home.ts';
+import type { HostWithKey } from '../../client/hosts/host-with-key.ts';
+import type { HostRefusal } from '../../domain/hosts/match-host.ts';
 
 type JumpFlags = { readonly jump?: string; readonly jumpKeyFile?: string; readonly jumpFingerprint?: string };
 
 export type AddFlags = JumpFlags & {
-  readonly user: string;
+  readonly user?: string;
   readonly port?: string;
   readonly nodeAddress?: string;
-  readonly keyFile: string;
+  readonly keyFile?: string;
   readonly name?: string;
   readonly pool?: string;
   readonly label?: readonly string[];
@@ -30,29 +33,42 @@ export type AddFlags = JumpFlags & {
 };
 
 /**
- * Adds a host to the inventory.
- * @throws UsageError before anything is sent; ConflictError or HostUnfitError if the host is refused
+ * Adds hosts to the inventory. Without a key file, the user's own ssh installs a login for Slipway.
+ * @throws UsageError before anything is sent; ConflictError or HostUnfitError for the first host that is refused
  */
-export async function addHost(address: string, flags: AddFlags): Promise<void> {
+export async function addHosts(addresses: readonly string[], flags: AddFlags): Promise<void> {
   warnIfOpen(localHome());
-  const { keyFile: _path, jumpKeyFile, ...described } = orRefuse(readHost(toFields({ ...flags, address }), 1));
-  if (typeof described.jumpHost !== 'object' && (jumpKeyFile ?? described.jumpHostKey) !== undefined) {
-    throw new UsageError({ what: '--jump-key-file and --jump-fingerprint need a jump host in --jump', unchanged: 'nothing was sent' });
-  }
-  const keys = await Promise.all([flags.keyFile, ...(jumpKeyFile === undefined ? [] : [jumpKeyFile])].map(requireKey));
-  const answers = await withTemporal(async (session) => {
-    const [key = '', jumpKey] = await sealForInventory(session, keys);
-    return askInventory(session, 'addHosts', {
-      hosts: [{ ...described, user: flags.user, key, ...defined({ jumpKey }), trustOnFirstUse: flags.trustOnFirstUse === true }],
-    });
+  const refuse = (what: string) => new UsageError({ what, unchanged: 'nothing was sent' });
+  if (addresses.length > 1 && (flags.name ?? flags.fingerprint) !== undefined) throw refuse('--name and --fingerprint apply to one host');
+  const hosts = addresses.map((given) => {
+    const [, user = flags.user, address = given] = /^([^@]+)@(.+)$/.exec(given) ?? [];
+    return orRefuse(readHost(toFields({ ...flags, ...defined({ user }), address }), 1));
   });
-  for (const answer of answers) {
-    if ('refused' in answer) {
-      const { kind, what, next } = answer.refused;
-      throw new (kind === 'conflict' ? ConflictError : HostUnfitError)({ what, unchanged: 'the inventory is unchanged', next });
+  const { keyFile, jumpKeyFile, jumpFingerprint } = flags;
+  const hasJumpHost = typeof hosts[0]?.jumpHost === 'object';
+  if (!hasJumpHost && (jumpKeyFile ?? jumpFingerprint) !== undefined)
+    throw refuse('--jump-key-file and --jump-fingerprint need a jump host in --jump');
+  if (hasJumpHost && (jumpKeyFile ?? keyFile) === undefined) throw refuse('--jump needs --jump-key-file or --key-file');
+  if (keyFile !== undefined && hosts.some(({ user }) => user === undefined)) throw refuse("required option '--user <user>' not specified");
+  const [key, jumpKey] = await Promise.all([keyFile, jumpKeyFile].map(async (path) => path && requireKey(path)));
+  await withTemporal(async (session) => {
+    const send = async ({ described, key: own }: Pick<HostWithKey, 'described' | 'key'>): Promise<HostRefusal | undefined> => {
+      const [sealed = '', ofJump] = await sealForInventory(session, [own, ...(jumpKey === undefined ? [] : [jumpKey])]);
+      const [answer] = await askInventory(session, 'addHosts', {
+        hosts: [{ ...described, key: sealed, ...defined({ jumpKey: ofJump }), trustOnFirstUse: flags.trustOnFirstUse === true }],
+      });
+      if (answer === undefined || 'refused' in answer) return answer?.refused;
+      if (!tellAdded(answer, { whole: true })) process.exitCode = exitCodeOf('differs');
+      return undefined;
+    };
+    for (const { keyFile: _path, jumpKeyFile: _ofJump, ...host } of hosts) {
+      const refused = await (key === undefined ? addByOwnSsh(host, send) : send({ described: { ...host, user: host.user ?? '' }, key }));
+      if (refused === undefined) continue;
+      const { kind, what, next } = refused;
+      const unchanged = hosts.length === 1 ? 'the inventory is unchanged' : 'only the hosts before it were added';
+      throw new (kind === 'conflict' ? ConflictError : HostUnfitError)({ what, unchanged, next });
     }
-    if (!tellAdded(answer, { whole: true })) process.exitCode = exitCodeOf('differs');
-  }
+  });
 }
 
 /** @throws UsageError */
@@ -91,7 +107,12 @@ function orRefuse<Host>({ host, problems }: { readonly host: Host; readonly prob
 }
 
 export type ImportFlags = JumpFlags &
-  Partial<Pick<AddFlags, 'user' | 'keyFile' | 'pool'>> & { readonly filename: readonly string[]; readonly trustOnFirstUse?: true };
+  Partial<Pick<AddFlags, 'user' | 'keyFile' | 'pool'>> & {
+    readonly filename: readonly string[];
+    readonly trustOnFirstUse?: true;
+    readonly ownLogin?: true;
+    readonly group?: string;
+  };
 
 /**
  * Adds the hosts of host list files and SSHHostPools to the inventory.
@@ -103,7 +124,7 @@ export async function importHosts(flags: ImportFlags): Promise<void> {
   const ofJump = orRefuse(readHostFields(toFields(defined({ jump, jumpKeyFile, jumpFingerprint })), 1));
   const defaults = { ...defined({ user, keyFile, pool }), ...ofJump };
   const files = await readManifests({ paths: flags.filename, what: 'the list of hosts' });
-  const read = await Promise.all(files.map(async (file) => readHosts(file, defaults)));
+  const read = await Promise.all(files.map(async (file) => readHosts(file, defaults, flags)));
   const [hosts, pools] = [read.flatMap((each) => each.hosts), read.flatMap((each) => each.pools)];
   const { refusals, areFit } = await withTemporal(async (session) => {
     const dialog = terminalDialog();
@@ -111,7 +132,19 @@ export async function importHosts(flags: ImportFlags): Promise<void> {
     for (const { name } of pools) writeStory(`the provisioner of pool ${name} is ${changed.includes(name) ? 'stored' : 'unchanged'}`);
     const probes = read.flatMap((each) => each.probes);
     for (const change of await saveProbes(session, probes, { dryRun: false })) writeStory(`the ${change}`);
-    return sendHosts(session, hosts, { trustOnFirstUse: flags.trustOnFirstUse === true, dialog });
+    const send = (some: readonly HostWithKey[]) => sendHosts(session, some, { trustOnFirstUse: flags.trustOnFirstUse === true, dialog });
+    if (flags.ownLogin !== true) return send(hosts);
+    const results: Awaited<ReturnType<typeof send>>[] = [];
+    for (const {
+      described: { user: login, ...described },
+      ...host
+    } of hosts) {
+      await addByOwnSsh({ ...described, ...(login !== '' && { user: login }) }, async (own) => {
+        results.push(await send([{ ...host, ...own }]));
+        return results.at(-1)?.refusals[0];
+      });
+    }
+    return { refusals: results.flatMap((each) => each.refusals), areFit: results.every((each) => each.areFit) };
   });
   if (!areFit) process.exitCode = exitCodeOf('differs');
   if (refusals.length === 0) return;

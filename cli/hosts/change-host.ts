@@ -8,6 +8,7 @@ import type { FollowFlags, DataLossFlags } from '../flags.ts';
 import { renderNext } from '../render/next.ts';
 import { writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { removeLoginByHand } from '../../domain/hosts/own-login.ts';
 
 type Reason = { readonly reason?: string };
 
@@ -26,12 +27,13 @@ export async function uncordonHost(argument: string): Promise<void> {
 export async function removeHost(argument: string): Promise<void> {
   if (argument.startsWith('pool/')) return removePool(requireName(argument.slice('pool/'.length)));
   const name = parseHost(argument);
-  const { pool } = await withTemporal((session) => askInventory(session, 'removeHost', { name }));
+  const { pool, login } = await withTemporal((session) => askInventory(session, 'removeHost', { name }));
   if (pool !== undefined) {
     return writeStory(`the provisioner of pool ${pool} is deleting machine ${name}\n${renderNext(['slipway host list'])}`);
   }
+  if (login === 'removed') return writeStory(`host ${name} was removed from the inventory, and Slipway's login from the host`);
   writeStory(`host ${name} was removed from the inventory, and its stored key was deleted; nothing was changed on the host`);
-  writeStory(renderNext(["on the host: remove Slipway's key from ~/.ssh/authorized_keys"]));
+  writeStory(renderNext([`on the host: ${login === 'left' ? removeLoginByHand : "remove Slipway's key from ~/.ssh/authorized_keys"}`]));
 }
 
 async function removePool(name: string): Promise<void> {

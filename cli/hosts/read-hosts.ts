@@ -5,7 +5,7 @@ import type { ProvisionedPool } from '../../api/host-pool.ts';
 import type { PoolProbes } from '../../api/probe.ts';
 import { parseHostPools } from '../../api/read/parse-host-pools.ts';
 import type { ManifestText } from '../../api/read/yaml-documents.ts';
-import { InvalidManifestError } from '../../client/errors.ts';
+import { InvalidManifestError, UsageError } from '../../client/errors.ts';
 import type { PlacedProblem } from '../../client/hosts/host-dialog.ts';
 import { type HostWithKey, describeWanted, unlockHosts } from '../../client/hosts/host-with-key.ts';
 import { shellWord } from '../../client/shell-word.ts';
@@ -20,6 +20,9 @@ import { readPrivateKey, type PrivateKey } from './private-key.ts';
 /** Settings for hosts that the user lists without them. */
 type HostDefaults = Pick<ListedHost, 'user' | 'keyFile' | 'pool' | 'jumpHost' | 'jumpKeyFile' | 'jumpHostKey'>;
 
+/** With `ownLogin`, no key is read: a host's key is "", and so is a user that the file leaves out. */
+type Choice = { readonly ownLogin?: true; readonly group?: string };
+
 type ReadHosts = {
   readonly hosts: readonly HostWithKey[];
   readonly pools: readonly ProvisionedPool[];
@@ -30,16 +33,19 @@ type ReadHosts = {
  * Reads hosts and their SSH keys from a file, which may be a plain host list or a manifest with SSHHostPools.
  * @throws InvalidManifestError after printing all problems
  */
-export async function readHosts(file: ManifestText, defaults: HostDefaults): Promise<ReadHosts> {
+export async function readHosts(file: ManifestText, defaults: HostDefaults, choice: Choice = {}): Promise<ReadHosts> {
   return /["']?\bkind["']?\s*:\s*["']?SSHHostPool\b/.test(file.text)
-    ? readPools(file, defaults)
-    : { hosts: await readList(file, defaults), pools: [], probes: [] };
+    ? readPools(file, defaults, choice)
+    : { hosts: await readList(file, defaults, choice), pools: [], probes: [] };
 }
 
 async function readPools(
   { text, source }: ManifestText,
   { keyFile, jumpHost, jumpKeyFile, jumpHostKey }: HostDefaults,
+  { ownLogin, group }: Choice,
 ): Promise<ReadHosts> {
+  if ((ownLogin ?? group) !== undefined)
+    throw new UsageError({ what: '--own-login and --group do not apply to an SSHHostPool', unchanged: 'no host was added' });
   const result = parseHostPools(text, { source });
   if (!result.ok) throw explainProblems([{ source }], result.problems);
   tellWarnings(result.warnings);
@@ -65,7 +71,11 @@ async function readPools(
   return { hosts: await unlockHosts(hosts, passphrasePrompt()), pools: result.pools, probes: result.probes };
 }
 
-async function readList({ text, source }: ManifestText, defaults: HostDefaults): Promise<readonly HostWithKey[]> {
+async function readList(
+  { text, source }: ManifestText,
+  defaults: HostDefaults,
+  { ownLogin, group }: Choice,
+): Promise<readonly HostWithKey[]> {
   const list = parseHostList(text);
   if ('problems' in list) throw explainList(source, list.problems);
   if (list.unused !== undefined && list.unused.length > 0) writeStory(`ignored in ${source}: ${list.unused.join(', ')}`);
@@ -75,22 +85,26 @@ async function readList({ text, source }: ManifestText, defaults: HostDefaults):
       `ignored: ${beside.join(', ')}; to use these variables, import the output of: ansible-inventory -i ${shellWord(source)} --list`,
     );
   }
-  const hosts = list.hosts.map((host): ListedHost & { readonly line: number } => ({ ...defaults, ...host }));
-  const paths = [...new Set(hosts.flatMap(({ keyFile, jumpKeyFile }) => [keyFile ?? [], jumpKeyFile ?? []].flat()))];
+  const hosts = list.hosts
+    .filter(({ labels }) => group === undefined || group === 'all' || labels?.[`group.${group}`] === 'true')
+    .map((host): ListedHost & { readonly line: number } => ({ ...defaults, ...host }));
+  if (hosts.length === 0 && group !== undefined)
+    throw new UsageError({ what: `${source} has no host in the group ${group}`, unchanged: 'no host was added' });
+  const paths = [...new Set(hosts.flatMap(({ keyFile, jumpKeyFile }) => [ownLogin ? [] : (keyFile ?? []), jumpKeyFile ?? []].flat()))];
   const keys = new Map(await Promise.all(paths.map(async (path): Promise<[string, PrivateKey]> => [path, await readPrivateKey(path)])));
   const problems: ListProblem[] = [];
-  const ready = hosts.flatMap(({ line, keyFile: path, jumpKeyFile, user: login, ...host }): readonly HostWithKey[] => {
+  const ready = hosts.flatMap(({ line, keyFile: path, jumpKeyFile, user: login = ownLogin && '', ...host }): readonly HostWithKey[] => {
     if (login === undefined) {
       problems.push({ line, message: `${host.address} has no user`, expected: 'add it to the list, or set it for all hosts with --user' });
     }
     const ofJump = jumpKeyFile === undefined ? undefined : keys.get(jumpKeyFile);
     const jumpKey = takeKey(ofJump, (problem) => problems.push({ line, ...problem }));
-    const key = path === undefined ? undefined : keys.get(path);
+    const key = ownLogin ? { key: '' } : keys.get(path ?? '');
     if (key === undefined) {
       problems.push({
         line,
         message: `${host.address} has no key file`,
-        expected: 'add it to the list, or set it for all hosts with --key-file',
+        expected: 'add it to the list, or set it for all hosts with --key-file, or let your ssh install a login with --own-login',
       });
     } else if ('problem' in key) problems.push({ line, message: key.problem, expected: key.next });
     else if (login !== undefined) {

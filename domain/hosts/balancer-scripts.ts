@@ -78,6 +78,7 @@ export function configureBalancerScript(request: {
   const [holder, unused] = request.keepalived === undefined ? [address, keepalived] : [keepalived, address];
   const units = Object.entries(renderBalancerUnits(request)).map(([name, text]) => `put ${unitFolder}/${name} ${quote(text)} || true`);
   return `set -eu
+umask 022
 ${serviceFunctions}
 install -d -m 0755 /etc/slipway
 haproxy=no keepalived=no

@@ -3,6 +3,7 @@ import { selects } from '../../api/label-selector.ts';
 import { architectureOf, type Host, type HostEntry, describeOtherUse } from './host.ts';
 import { isQuarantined } from './host-state.ts';
 import type { MachineRole } from '../state/machine.ts';
+import { controlPlaneSize } from './judge-host.ts';
 
 /** A Machine that needs a host. */
 export type HostRequest = {
@@ -62,10 +63,15 @@ export function chooseHosts(requests: readonly HostRequest[], entries: readonly 
   };
 }
 
-/** A control plane gets all keys of its cluster, so a host with another former use is its last choice. A worker takes such a host first. */
+/** A control plane gets all keys of its cluster, so a host with another former use is a late choice, and one that is too small the last. A worker takes those first. */
 function rank({ role, clusterUid }: HostRequest, host: Host): number {
-  if (describeOtherUse(host, clusterUid) === undefined) return 0;
-  return role === 'control-plane' ? 1 : -1;
+  const doubts = (isTooSmall(host) ? 2 : 0) + (describeOtherUse(host, clusterUid) === undefined ? 0 : 1);
+  return role === 'control-plane' ? doubts : -doubts;
+}
+
+/** True if a host has less than kubeadm asks of a control plane. */
+export function isTooSmall({ facts }: Host): boolean {
+  return facts !== undefined && (facts.cpus < controlPlaneSize.cpus || facts.memoryMiB < controlPlaneSize.memoryMiB);
 }
 
 /** Returns how many Machines with these requirements could get a host now. */

@@ -42,6 +42,9 @@ const folders = [
   auditLogFolder,
 ];
 
+/** What a worker of Slipway keeps in /var/lib/slipway, if that is its home and it runs on this host. */
+const ofHome = ['store', 'keys', 'backups', 'credentials', 'closed', 'run', 'logs', 'temporal*', 'service.json'];
+
 /** Last line that the script for cleaning a host prints if nothing of the Machine is left. */
 export const cleanMark = 'slipway: clean';
 
@@ -85,7 +88,9 @@ ${removeFirewallScript}
 ${restoreContainerd}
 ${removeClusterKeyScript(user)}
 [ ! -d ${keptRuntime} ] || rm -f ${softwarePath}
-find /var/lib/slipway -mindepth 1 -maxdepth 1 ! -path ${hostFolder} -exec rm -rf {} +
+# Earlier releases took etcd's snapshots there.
+[ -e /var/lib/slipway/store ] || [ -e /var/lib/slipway/keys ] || rm -rf /var/lib/slipway/backups
+find /var/lib/slipway -mindepth 1 -maxdepth 1 ! -path ${hostFolder} ${ofHome.map((name) => `! -name '${name}'`).join(' ')} -exec rm -rf {} +
 find ${hostFolder} -mindepth 1 ! -path ${softwarePath} ! -name clean.lock -exec rm -rf {} +
 ${verify}
 `;

@@ -37,6 +37,13 @@ const unit = [
   'WantedBy=multi-user.target nftables.service',
 ];
 
+/** Sets $connection to sshd's SSH_CONNECTION. sudo removes that variable, so this searches the parent processes. */
+export const findSshConnection = `pid=$$ connection=
+while [ -z "$connection" ] && [ "\${pid:-0}" -gt 1 ]; do
+  connection=$(tr '\\0' '\\n' 2>/dev/null <"/proc/$pid/environ" | sed -n 's/^SSH_CONNECTION=\\([0-9a-fA-F.: ]*\\).*/\\1/p')
+  pid=$(sed -n 's/^PPid:[[:space:]]*//p' "/proc/$pid/status")
+done`;
+
 /** Records the hosts' addresses, and this login's among the last eight. Sets $changed if a file has changed. */
 function noteAddresses(addresses: readonly string[]): string {
   return `cd ${firewallFolder}
@@ -46,12 +53,8 @@ changed=
 put() { cat >"$1.new"; sync "$1.new"; mv "$1.new" "$1"; }
 machines=${quote(addresses.join('\n'))}
 [ "$machines" = "$(cat machines 2>/dev/null)" ] || { echo "$machines" | put machines; changed=yes; }
-# sudo removes sshd's variable, so this searches the parent processes.
-pid=$$ from=
-while [ -z "$from" ] && [ "\${pid:-0}" -gt 1 ]; do
-  from=$(tr '\\0' '\\n' <"/proc/$pid/environ" | sed -n 's/^SSH_CONNECTION=\\([0-9a-fA-F.:]*\\).*/\\1/p')
-  pid=$(sed -n 's/^PPid:[[:space:]]*//p' "/proc/$pid/status")
-done
+${findSshConnection}
+from=\${connection%% *}
 grep -qsxF "$from" logins || { { tail -n 7 logins 2>/dev/null || true; echo "$from"; } | put logins; changed=yes; }`;
 }
 

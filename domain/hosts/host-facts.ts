@@ -45,6 +45,12 @@ export type HostFacts = {
   readonly machineId: string;
   /** IPv4 address at which other hosts reach this one. */
   readonly nodeAddress?: string;
+  /** Set if that address is leased, as by DHCP. */
+  readonly isLeased?: true;
+  /** MTU of the interface with that address. */
+  readonly mtu?: number;
+  /** Set if the system's programs have 32 bits, whatever its kernel has. */
+  readonly has32BitSystem?: true;
   /** The host's IPv4 addresses. Set only if none of them is the one that the user named for its Node. */
   readonly otherAddresses?: readonly string[];
   /**
@@ -89,13 +95,12 @@ export function parseHostFacts(
   const own = listAddresses(all('link'));
   const nodeAddress =
     named === undefined
-      ? findNodeAddress(own, { address, defaultRoute: text('default-route') })
+      ? findNodeAddress(own, [address, before?.nodeAddress, text('ssh-address')], text('default-route'))
       : findNamedAddress(own, named, before?.nodeAddress);
   const lacksNamed = named !== undefined && nodeAddress === undefined && !all('missing-tool').includes('ip');
-  const link =
-    all('link')
-      .find((line) => line.includes(` inet ${nodeAddress}/`))
-      ?.split(/\s+/)[1] ?? '';
+  const line = all('link').find((each) => each.includes(` inet ${nodeAddress}/`)) ?? '';
+  const link = line.split(/\s+/)[1] ?? '';
+  const mtu = Number(new Map(all('mtu').map(splitOnce)).get(link)) || undefined;
   const firewalld = nodeAddress === undefined ? undefined : parseFirewalld(all, { address: nodeAddress, link });
   return {
     system: { id, version, name: text('system-name') || `${id} ${version}`.trim() || 'an unknown Linux distribution' },
@@ -116,7 +121,9 @@ export function parseHostFacts(
     nameServers: all('name-server'),
     hostName: { name: text('host-name'), resolves: text('host-name-resolves') === 'yes' },
     machineId: /^[0-9a-f]{32}$/.exec(text('machine-id'))?.[0] ?? '',
-    ...defined({ nodeAddress, firewalld, packageManager: all('package-manager')[0], selinux: all('selinux')[0] }),
+    ...defined({ nodeAddress, mtu, firewalld, packageManager: all('package-manager')[0], selinux: all('selinux')[0] }),
+    ...(line.includes(' dynamic ') && { isLeased: true }),
+    ...(text('word-bits') === '32' && { has32BitSystem: true }),
     ...(lacksNamed && { otherAddresses: own }),
     ...(text('usr') === 'read-only' && { isImmutable: true }),
     ...(all('read-only-folder').length > 0 && { readOnlyFolders: all('read-only-folder') }),
@@ -186,13 +193,7 @@ function findNamedAddress(own: readonly string[], named: string, previous: strin
   return covered.find((address) => address === previous) ?? covered[0];
 }
 
-/**
- * Returns the IP address for the host's Node. Prefers the address that the user gave for SSH, if an interface of the host has it. Else
- * returns the source address of the default route.
- */
-function findNodeAddress(
-  own: readonly string[],
-  { address, defaultRoute }: { readonly address: string; readonly defaultRoute: string },
-): string | undefined {
-  return own.includes(address) ? address : / src (\d+\.\d+\.\d+\.\d+)/.exec(defaultRoute)?.[1];
+/** Returns the IP address for the host's Node: the first of `preferred` that the host has, else the source address of its default route. */
+function findNodeAddress(own: readonly string[], preferred: readonly (string | undefined)[], defaultRoute: string): string | undefined {
+  return preferred.find((address) => own.includes(address ?? '')) ?? / src (\d+\.\d+\.\d+\.\d+)/.exec(defaultRoute)?.[1];
 }

@@ -17,6 +17,7 @@ export type HostCheck =
   | 'memory'
   | 'network'
   | 'ports'
+  | 'power'
   | 'pull'
   | 'reach'
   | 'selinux'

@@ -17,6 +17,8 @@ export type Host = {
   readonly nodeAddress?: string;
   /** Login user: root, or a user with sudo rights that need no password. */
   readonly user: string;
+  /** Public key of the login that Slipway has installed for itself, and removes with the host. */
+  readonly ownKey?: string;
   /** Public host key, "ssh-ed25519 AAAA…", stored at the first connection. Slipway refuses to connect if the key differs. */
   readonly hostKey: string;
   /** Undefined: the worker connects to the host directly. */

@@ -1,6 +1,6 @@
 import type { Host, HostEntry } from './host.ts';
 import type { HostFacts } from './host-facts.ts';
-import { fail, type HostFinding } from './host-finding.ts';
+import { fail, warn, type HostFinding } from './host-finding.ts';
 
 /** The clock of the Slipway installation, with which each host's is compared. */
 export type Installation = {
@@ -58,6 +58,14 @@ export function* judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): 
       'address',
       `other hosts would reach it at ${facts.nodeAddress}, the same address as ${nameHosts(sameAddress)}`,
       'Add the host with its own address in the network that the hosts share, or name that address with --node-address.',
+    );
+  }
+  const larger = others.filter((other) => other.host.pool === host.pool && (other.facts?.mtu ?? 0) > (facts.mtu ?? Infinity));
+  if (larger.length > 0) {
+    yield warn(
+      'network',
+      `its MTU is ${facts.mtu}, and that of ${nameHosts(larger.map((other) => other.host))} is ${larger[0]?.facts?.mtu}: large packets between their Pods may be lost`,
+      'Give all hosts of a cluster the same MTU.',
     );
   }
   yield* judgeClock(looked, others);

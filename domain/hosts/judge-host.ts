@@ -24,7 +24,7 @@ const oldestSystemd = 239;
 const gibibyte = 1024;
 const needed = { memoryMiB: 700, diskMiB: 3 * gibibyte, runMiB: 16 };
 /** Minimum CPUs and memory that kubeadm requires for a control plane. */
-const controlPlane = { cpus: 2, memoryMiB: 1700 };
+export const controlPlaneSize = { cpus: 2, memoryMiB: 1700 };
 /** The kubelet's default threshold for free space on the disk with its images. */
 const evictionPercent = 15;
 const roomyDiskMiB = 10 * gibibyte;
@@ -57,7 +57,7 @@ export function judgeHost({ host, claim, facts, installation, others }: Question
   ];
 }
 
-function* judgeSystem({ system, systemd, architecture, selinux, readOnlyFolders }: HostFacts): Iterable<HostFinding> {
+function* judgeSystem({ system, systemd, architecture, has32BitSystem, selinux, readOnlyFolders }: HostFacts): Iterable<HostFinding> {
   if (system.id !== tested.id || !tested.versions.includes(system.version)) {
     yield warn(
       'system',
@@ -79,6 +79,12 @@ function* judgeSystem({ system, systemd, architecture, selinux, readOnlyFolders 
       'architecture',
       `the host is ${architecture}, for which Slipway has no programs`,
       `Use a host that is ${machines.join(' or ')}.`,
+    );
+  } else if (has32BitSystem) {
+    yield fail(
+      'architecture',
+      'its kernel has 64 bits, but its system has 32, on which the kubelet does not run',
+      "Install the system's 64-bit edition.",
     );
   }
   if (readOnlyFolders !== undefined) {
@@ -123,15 +129,20 @@ function* judgeTools({ missingTools, packageManager, isImmutable, image }: HostF
 
 function* judgeSize({ cpus, memoryMiB, diskMiB, diskSizeMiB, runMiB, swapMiB, cgroups }: HostFacts): Iterable<HostFinding> {
   const forWorkers = 'Use the host only for workers, or give it more.';
-  if (cpus < controlPlane.cpus) yield warn('cpu', `${cpus} CPU: too few for a control plane, which needs ${controlPlane.cpus}`, forWorkers);
+  if (cpus < controlPlaneSize.cpus)
+    yield warn('cpu', `${cpus} CPU: too few for a control plane, which needs ${controlPlaneSize.cpus}`, forWorkers);
   if (memoryMiB < needed.memoryMiB) {
     yield fail(
       'memory',
-      `${memoryMiB} MiB of memory: a worker needs ${needed.memoryMiB}, a control plane ${controlPlane.memoryMiB}`,
+      `${memoryMiB} MiB of memory: a worker needs ${needed.memoryMiB}, a control plane ${controlPlaneSize.memoryMiB}`,
       'Give the host more memory, or use another one.',
     );
-  } else if (memoryMiB < controlPlane.memoryMiB) {
-    yield warn('memory', `${memoryMiB} MiB of memory: too little for a control plane, which needs ${controlPlane.memoryMiB}`, forWorkers);
+  } else if (memoryMiB < controlPlaneSize.memoryMiB) {
+    yield warn(
+      'memory',
+      `${memoryMiB} MiB of memory: too little for a control plane, which needs ${controlPlaneSize.memoryMiB}`,
+      forWorkers,
+    );
   }
   const free = `${describeSize(diskMiB)} free below /var/lib`;
   if (diskMiB < needed.diskMiB) {
@@ -158,7 +169,7 @@ function* judgeSize({ cpus, memoryMiB, diskMiB, diskSizeMiB, runMiB, swapMiB, cg
     yield warn(
       'swap',
       `swap is on (${describeSize(swapMiB)}): ${risk}`,
-      'On the host: sudo swapoff -a, and take its line out of /etc/fstab.',
+      'On the host: sudo swapoff -a, and take its line out of /etc/fstab. Without a line there, disable the service that makes it: zram or dphys-swapfile.',
     );
   }
   // Disk pressure is only a warning, because a manifest can change the kubelet's threshold.
@@ -248,7 +259,7 @@ function* judgePorts({ ports, cluster }: HostFacts, isClaimed: boolean): Iterabl
   );
 }
 
-function* judgeNetwork(facts: HostFacts, { nodeAddress: named }: Host): Iterable<HostFinding> {
+function* judgeNetwork(facts: HostFacts, { nodeAddress: named, ordered }: Host): Iterable<HostFinding> {
   const { nodeAddress, otherAddresses, hasDefaultRoute, missingTools, hostName, nameServers, firewall } = facts;
   if (named !== undefined && otherAddresses !== undefined) {
     yield explainMissingAddress(named, otherAddresses);
@@ -257,6 +268,13 @@ function* judgeNetwork(facts: HostFacts, { nodeAddress: named }: Host): Iterable
       'address',
       'it has no IPv4 address by which other hosts reach it',
       'Give the host an IPv4 address and a default route, or add it by that address instead of a name.',
+    );
+  }
+  if (facts.isLeased && ordered === undefined) {
+    yield warn(
+      'address',
+      `its address, ${nodeAddress}, is leased, and a control plane must keep its address`,
+      'Reserve it for this host in your router, unless you or your cloud have.',
     );
   }
   if (nodeAddress !== undefined && !hasDefaultRoute) {
@@ -284,7 +302,7 @@ function* judgeNetwork(facts: HostFacts, { nodeAddress: named }: Host): Iterable
     yield warn(
       'firewall',
       'its firewall drops incoming traffic by default',
-      'Allow traffic from the other hosts: TCP 10250 and UDP 8472, for control planes also TCP 6443, 2379 and 2380.',
+      'Allow traffic from the other hosts: TCP 10250 and UDP 8472, for control planes also TCP 6443, 2379 and 2380, and VRRP if they hold the endpoint. Allow all traffic from the Pod network too.',
     );
   }
 }

@@ -4,7 +4,7 @@ import { forEachNetwork } from './pod-networks.ts';
 import { namePackageManager } from './system/linux.ts';
 import { isUsrReadOnly } from './system/read-only-usr.ts';
 import { sayImage } from './system/ostree.ts';
-import { firewallFolder } from './firewall-scripts.ts';
+import { firewallFolder, findSshConnection } from './firewall-scripts.ts';
 import { clusterKeyPath } from '../kubeadm/paths.ts';
 
 /** Tools that Slipway does not install, because it needs them earlier: to check, prepare and clean a host. */
@@ -22,7 +22,7 @@ const clusterFiles = [
 ].join(' ');
 
 /**
- * Prints facts about a host, one per line as "name=value". Changes nothing. A missing tool is reported as a fact. The
+ * Prints facts about a host, one per line as "name=value". Changes nothing, but may load a kernel module. A missing tool is reported as a fact. The
  * clock is printed last, so that its presence shows that the output is complete.
  */
 export const lookScript = `LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
@@ -54,6 +54,7 @@ ${sayImage}
 ! has kexec || say kexec yes
 [ ! -d /run/systemd/system ] || say systemd "$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')"
 say architecture "$(uname -m)"
+say word-bits "$(getconf LONG_BIT 2>/dev/null)"
 say kernel "$(uname -r)"
 say cpus "$(nproc)"
 say memory-kib "$(sed -n 's/^MemTotal: *\\([0-9]*\\).*/\\1/p' /proc/meminfo)"
@@ -70,6 +71,8 @@ else
 fi
 module overlay /sys/module/overlay
 module br_netfilter /proc/sys/net/bridge
+# A kernel with VXLAN built in may have no folder for it, so this makes a link in a network namespace that ends at once.
+if unshare --net ip link add trial type vxlan id 1 dstport 8472 2>/dev/null; then say module 'vxlan loaded'; else module vxlan /sys/module/vxlan; fi
 say forwarding "$(cat /proc/sys/net/ipv4/ip_forward)"
 [ -w /proc/sys/net/ipv4/ip_forward ] || say forwarding-fixed yes
 grep -lsE '^[[:space:]]*-?net[./]ipv4[./]ip_forward[[:space:]]*=[[:space:]]*0' /etc/sysctl.d/*.conf | sed 's/^/forwarding-off-in=/'
@@ -82,6 +85,9 @@ names=/run/systemd/resolve/resolv.conf
 sed -n 's/^nameserver[[:space:]]*/name-server=/p' $names 2>/dev/null
 say machine-id "$(cat /etc/machine-id 2>/dev/null)"
 ip -4 -o address show scope global 2>/dev/null | sed 's/^/link=/'
+ip -o link show 2>/dev/null | sed -n 's/^[0-9]*: \\([^:@]*\\).* mtu \\([0-9]*\\).*/mtu=\\1 \\2/p'
+${findSshConnection}
+say ssh-address "$(echo "$connection" | cut -d ' ' -f 3)"
 # Nobody has that address (RFC 5737), and nothing is sent there: the kernel is asked for its way to the rest of the world.
 ip -4 -o route get 198.51.100.1 2>/dev/null | sed 's/^/default-route=/'
 for file in ${clusterFiles}; do [ ! -e "$file" ] || say cluster-file "$file"; done

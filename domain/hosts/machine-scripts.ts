@@ -39,6 +39,15 @@ fi
 `;
 }
 
+/** Authorizes the cluster's key again, which a tool such as Ansible removes when it rewrites authorized_keys. */
+export function restoreClusterKeyScript(user: string): string {
+  return `${withLockedKeys(user)}
+[ -s ${clusterKeyPath} ] || exit 0
+missing=$(grep -vxFf "$keys" ${clusterKeyPath}) || exit 0
+[ -z "$(tail -c 1 "$keys")" ] || echo >>"$keys"
+echo "$missing" >>"$keys"`;
+}
+
 /** Removes the cluster's key from authorized_keys, and undoes the other settings of `admitClusterScript`. */
 export function removeClusterKeyScript(user: string): string {
   return `${removeUpdateGuards}
@@ -57,8 +66,7 @@ ${revokeClusterKey(user)}`;
 /** Lets a key log in for two minutes, and removes the lines of such keys that have expired. Sessions that have begun go on. */
 export function lendKeyScript({ user, publicKey }: { readonly user: string; readonly publicKey: string }): string {
   return `set -eu
-${withKeysFile(user)}
-exec 9<"$home/.ssh"; flock 9
+${withLockedKeys(user)}
 now=$(date +%s)
 sed -n 's/.* slipway-until-\\([0-9]*\\)$/\\1/p' "$keys" | while read -r end; do
   [ "$end" -ge "$now" ] || sed -i --follow-symlinks "/ slipway-until-$end$/d" "$keys"
@@ -106,12 +114,19 @@ function revokeClusterKey(user: string): string {
   return `if [ -s ${clusterKeyPath} ]; then
 ${withKeysFile(user)}
 if [ -e "$keys" ]; then
+  exec 8<"$home/.ssh"; flock 8
   grep -vxFf ${clusterKeyPath} "$keys" >"$keys.slipway" || [ $? -eq 1 ]
   cat "$keys.slipway" >"$keys"
   rm -f "$keys.slipway"
 fi
 rm -f ${clusterKeyPath}
+exec 8<&-
 fi`;
+}
+
+function withLockedKeys(user: string): string {
+  return `${withKeysFile(user)}
+exec 8<"$home/.ssh"; flock 8`;
 }
 
 function withKeysFile(user: string): string {

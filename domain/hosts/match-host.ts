@@ -24,7 +24,7 @@ export type HostRefusal = {
  * A host's settings as the user gave them. `isWhole` is set if they come from a manifest: then an omitted failure domain, power commands,
  * reinstall, node address, jump host or package repository is cleared instead of kept.
  */
-export type DescribedHost = Omit<ListedHost, 'keyFile' | 'jumpKeyFile'> & { readonly user: string; readonly isWhole?: true };
+export type DescribedHost = Omit<ListedHost, 'keyFile' | 'jumpKeyFile'> & Pick<Host, 'user' | 'ownKey'> & { readonly isWhole?: true };
 
 /**
  * Looks up a host in the inventory by name, else by address and port, and merges the user's settings over the stored ones. Returns the host
@@ -95,6 +95,7 @@ export function matchHost(
       port,
       user,
       ...defined({
+        ownKey: described.ownKey,
         pool,
         labels,
         failureDomain,

@@ -16,8 +16,8 @@ const timesyncdDropIn = '/etc/systemd/timesyncd.conf.d/slipway.conf';
 export function setUpNtpScript(servers: readonly string[], repository?: PackageRepository): string {
   const start = (unit: string, ...configure: readonly string[]): string =>
     [...(servers.length === 0 ? [] : configure), `systemctl enable --quiet ${unit}`, `systemctl restart ${unit}`].join('\n  ');
-  // A drop-in cannot remove chrony's other sources, but "prefer trust" lets these servers win over them.
-  const sources = servers.map((server) => `server ${server} iburst prefer trust`);
+  // A drop-in cannot remove chrony's other sources, but these options let the servers win over them, also over those with NTS.
+  const sources = servers.map((server) => `server ${server} iburst prefer trust require`);
   const include = `grep -qxF 'include ${chronyServers}' ${chronyConfig} || sed -i '$a include ${chronyServers}' ${chronyConfig}`;
   return `set -eu
 exec 2>&1

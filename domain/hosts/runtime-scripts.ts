@@ -51,7 +51,7 @@ const trial = '/opt/slipway/trial';
 const tryRuntime = `began=$(date +%s)
 timeout 90 systemctl restart containerd 2>/dev/null || {
   printf 'containerd does not start: ' >&2
-  journalctl --identifier=containerd --identifier='(containerd)' --output=cat --no-pager --since="@$began" | tail -n 3 >&2
+  journalctl --identifier=containerd --identifier='(containerd)' --output=cat --no-pager --since="@$began" | grep -v level=info | tail -n 3 >&2
   exit 1
 }
 rm -rf ${trial}; mkdir ${trial}; ln ${ctr} ${trial}/

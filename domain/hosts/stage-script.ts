@@ -1,4 +1,4 @@
-import { stagedFolder, stagedInstallPath, stagedKubeadmPath } from '../kubeadm/paths.ts';
+import { stagedFolder, stagedInstallPath, stagedKubeadmPath, nextKubeadmPath } from '../kubeadm/paths.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { installScript, unpackScript } from './install-script.ts';
 import { hostFolder, softwarePath } from './machine-scripts.ts';
@@ -19,11 +19,13 @@ export function receiveStagedScript({ id }: { readonly id: string }): string {
   // flock waits for a running upgrade script, which needs the folder that this script replaces.
   return `set -eu
 [ ! -d ${stagedFolder} ] || flock ${stagedFolder} true
-rm -rf ${stagedFolder}
+rm -rf ${stagedFolder} ${nextKubeadmPath}
+mkdir -p /opt/slipway
 install -d -m 0700 ${stagedFolder}
 cat >${archive}
-tar --extract --gzip --file=${archive} --to-stdout --occurrence usr/bin/kubeadm >${stagedKubeadmPath}
-chmod 0700 ${stagedKubeadmPath}
+tar --extract --gzip --file=${archive} --to-stdout --occurrence usr/bin/kubeadm >${nextKubeadmPath}
+chmod 0700 ${nextKubeadmPath}
+ln -s ${nextKubeadmPath} ${stagedKubeadmPath}
 printf '%s' ${quote(`set -eu\n{\n${unpackScript({ id })}} <${archive}\n${installScript()}`)} >${stagedInstallPath}
 printf '%s' '${id}' >${idPath}
 `;

@@ -126,10 +126,12 @@ function renewKubelet({ desired, machine }: KeyChange): readonly string[] {
 function authorize({ ssh: { user, trusted, retired } }: KeyChange): readonly string[] {
   return [
     `keys=$(getent passwd ${quote(user)} | cut -d: -f6)/.ssh/authorized_keys`,
+    'exec 8<"${keys%/*}"; flock 8',
     '[ -z "$(tail -c 1 "$keys")" ] || echo >>"$keys"',
     ...trusted.map((line) => `grep -qxF ${quote(line)} "$keys" || echo ${quote(line)} >>"$keys"`),
     ...retired.map((line) => `sed -i --follow-symlinks ${quote(`\\|${line.split(' ')[1]}|d`)} "$keys"`),
     'sync "$keys"',
     `[ ! -e ${clusterKeyPath} ] || printf '%s\\n' ${trusted.map(quote).join(' ')} >${clusterKeyPath}`,
+    'exec 8<&-',
   ];
 }

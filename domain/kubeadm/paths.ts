@@ -33,6 +33,8 @@ export const addonsConfigPath = `${upgradeFolder}/addons.yaml`;
 /** Folder with the software of a host's next version: its kubeadm, and a script that installs the rest. */
 export const stagedFolder = `${upgradeFolder}/staged`;
 export const stagedKubeadmPath = `${stagedFolder}/kubeadm`;
+/** The file that it links to, because hardened hosts run no program below /var. */
+export const nextKubeadmPath = '/opt/slipway/kubeadm-next';
 export const stagedInstallPath = `${stagedFolder}/install.sh`;
 /** File with the credential that the kubelet uses to request its certificate. */
 export const kubeletBootstrapPath = '/etc/kubernetes/bootstrap-kubelet.conf';

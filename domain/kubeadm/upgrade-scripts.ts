@@ -14,6 +14,7 @@ import {
   stagedKubeadmPath,
   uploadConfigPath,
   uploadKubeconfigPath,
+  nextKubeadmPath,
 } from './paths.ts';
 import { makePrivate, privatePaths } from './private-files.ts';
 import { quote } from './quote.ts';
@@ -144,7 +145,7 @@ const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRe
     ...makePrivate(request.node?.privatePaths),
     'systemctl restart kubelet',
     'systemctl try-restart node-problem-detector',
-    `rm -rf ${stagedFolder}`,
+    `rm -rf ${stagedFolder} ${nextKubeadmPath}`,
   ],
 };
 

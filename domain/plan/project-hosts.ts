@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ProjectedStep } from './project-step.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
-import { chooseHosts, type HostRequest } from '../hosts/choose-hosts.ts';
+import { chooseHosts, type HostRequest, isTooSmall } from '../hosts/choose-hosts.ts';
 import { afterUse, describeOtherUse, type Host, type HostEntry } from '../hosts/host.ts';
 import { findOwner } from '../state/owner.ts';
 
@@ -51,6 +51,11 @@ export function projectHosts(cluster: ClusterIdentity, turns: readonly HostTurn[
       held.set(machine, host.name);
       hosts[machine] = host.name;
       const use = role === 'control-plane' ? describeOtherUse(host, cluster.uid) : undefined;
+      if (role === 'control-plane' && isTooSmall(host)) {
+        warnings.push(
+          `host ${host.name} becomes a control plane, although it has too few CPUs or too little memory: no larger host is free`,
+        );
+      }
       if (use !== undefined) warnings.push(warnOfReuse(host.name, use));
     }
     for (const machine of leaving) {

@@ -57,7 +57,7 @@ export const upgradeMachineStep = defineStep({
   onMachine: 'upgrade',
   disturbs: 'API',
   destroys: 'nothing',
-  skippable: [...drainPhases, 'Node ready'],
+  skippable: [...drainPhases, 'flannel images', 'Node ready'],
   inPlan: 'listed',
   takes: { minutes: 15, orDays: true },
   sees: 'control planes',

@@ -61,7 +61,7 @@ test('a backup of a real cluster is taken, listed and verified, and a separate e
   note(verified);
   expect(verified).toMatch(/restored: etcd 3\.\d+\.\d+ serves revision \d+ and \d+ keys after/);
   expect(verified).toMatch(/would lose what was written in the last/);
-  expect(await readInside((await getMachines(installation, cluster))[0]?.name ?? '', 'ls /var/lib/slipway/backups')).toBe('');
+  expect(await readInside((await getMachines(installation, cluster))[0]?.name ?? '', 'ls /var/lib/slipway/snapshots')).toBe('');
   expect(await installation.succeed(['backup', 'describe', cluster, newest])).toContain('Sealed to:');
 });
 

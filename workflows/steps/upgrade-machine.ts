@@ -7,6 +7,7 @@ import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
 import type { PutOff, StepRun, RunOf } from './perform-step.ts';
 import { emptyNode, lookAtControlPlane } from './remove-machine.ts';
+import { fetchFlannelImages } from './flannel.ts';
 import { repeatKubeadm } from './repeat-kubeadm.ts';
 import { machineTask, malformed, type OnMachine } from './step-context.ts';
 import { runStep } from './step-run.ts';
@@ -41,6 +42,8 @@ async function prepare(
   const task = machineTask(input);
   const { desired, generation: step } = input;
   await run.phase('software', ({ delivery }) => delivery.stageSoftware({ ...task, version }));
+  // The flannel of an earlier release may have taken the endpoint's address, which moves during the upgrade.
+  if (task.machine.role === 'control-plane' && task.allocation.onControlPlanes !== undefined) await fetchFlannelImages(input, run);
   if (drainsForUpgrade(desired)) await emptyNode(input, run);
   const holdUps = task.machine.role === 'control-plane' ? await preflightAgain(input, run) : [];
   if (holdUps.length > 0) return holdUps;

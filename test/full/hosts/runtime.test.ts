@@ -152,7 +152,7 @@ test.for(['runc', 'containerd'])('a %s that does not start is taken back, and no
   await untilTrue('the block', async () => words.test(await describe(staging)), { everyMs: 3000, timeoutMs: 5 * 60_000 });
   note(await describe(staging));
   expect((await getSoftware()).map(({ running }) => running)).toMatchObject([defaults, defaults, defaults]);
-  expect(await describe(prod)).not.toContain('runtime');
+  expect(await describe(prod)).not.toContain('-apply-');
 });
 
 test('one line brings other releases to all hosts, although the worker is killed', slowly, async () => {

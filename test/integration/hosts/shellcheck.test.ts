@@ -19,6 +19,7 @@ import {
   writeMarkScript,
   leaveHostScript,
   lendKeyScript,
+  restoreClusterKeyScript,
 } from '../../../domain/hosts/machine-scripts.ts';
 import { moveNodeScript } from '../../../domain/hosts/move-node-script.ts';
 import { setUpNtpScript } from '../../../domain/hosts/ntp-scripts.ts';
@@ -41,6 +42,7 @@ import { admitHostsScript, setFirewallScript } from '../../../domain/hosts/firew
 import { keyScript } from '../../../domain/kubeadm/key-scripts.ts';
 import { KEY_NAMES } from '../../../api/rotate-keys.ts';
 import { beginStagingScript, receiveRuntimeScript, switchRuntimeScript } from '../../../domain/hosts/runtime-scripts.ts';
+import { installLoginScript, removeLoginScript } from '../../../domain/hosts/own-login.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
@@ -105,6 +107,9 @@ const rendered = {
   beginStagingScript: beginStagingScript(id),
   receiveRuntimeScript: receiveRuntimeScript('runc', 'named'),
   switchRuntimeScript: switchRuntimeScript({ desired: cluster, machine: controlPlane }),
+  installLoginScript: installLoginScript('ssh-ed25519 AAAA'),
+  removeLoginScript: removeLoginScript('ssh-ed25519 AAAA'),
+  restoreClusterKeyScript: restoreClusterKeyScript(user),
   keyScript: keyScript({
     desired: cluster,
     machine: controlPlane,

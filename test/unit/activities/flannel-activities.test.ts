@@ -13,7 +13,7 @@ const [a, b, c] = [machine('cp-1'), machine('cp-2'), machine('cp-3')];
 const run = (activity: () => Promise<unknown>): Promise<unknown> => new MockActivityEnvironment().run(activity);
 
 /** A cluster whose DaemonSet runs `image`, and whose Machines have the images in `stored`. A Machine without an entry is down. */
-function fakeCluster(image: string | undefined, stored: Record<string, string[]>, { isNamed = false, usesNodeAddress = false } = {}) {
+function fakeCluster(image: string | undefined, stored: Record<string, string[]>, { isOnHosts = false, usesNodeAddress = false } = {}) {
   const apiServer = { address: '10.1.0.1', port: 6443 };
   const applied: DeliveredObject[] = [];
   const imagesOf = (name: string): string[] => {
@@ -22,7 +22,7 @@ function fakeCluster(image: string | undefined, stored: Record<string, string[]>
     return images;
   };
   const activities = createFlannelActivities({
-    namesNodeAddress: async () => isNamed,
+    isOnHosts: async () => isOnHosts,
     provider: {
       images: {
         list: async (request) => imagesOf(request.machine),
@@ -54,16 +54,13 @@ test("a new Machine gets only the DaemonSet's image, from the next control plane
 
 test.for([
   [{}, 0],
-  [{ isNamed: true }, 1],
-  [{ isNamed: true, usesNodeAddress: true }, 0],
-] as const)(
-  "a new Machine moves flannel to the Nodes' addresses only if a host names one and flannel ignores it: %j",
-  async ([how, count]) => {
-    const cluster = fakeCluster(oldImage, { 'cp-3': [oldImage] }, how);
-    await run(() => cluster.fetchFlannelImages({ ...network, machine: c, from: [] }));
-    expect(cluster.applied.map((object) => JSON.stringify(object).includes('--iface=$(NODE_IP)'))).toEqual(Array(count).fill(true));
-  },
-);
+  [{ isOnHosts: true }, 1],
+  [{ isOnHosts: true, usesNodeAddress: true }, 0],
+] as const)("a new Machine moves flannel to the Nodes' addresses only on hosts, and if flannel ignores them: %j", async ([how, count]) => {
+  const cluster = fakeCluster(oldImage, { 'cp-3': [oldImage] }, how);
+  await run(() => cluster.fetchFlannelImages({ ...network, machine: c, from: [] }));
+  expect(cluster.applied.map((object) => JSON.stringify(object).includes('--iface=$(NODE_IP)'))).toEqual(Array(count).fill(true));
+});
 
 test('a Machine that is down stops the upgrade of flannel, but not a restore', async () => {
   const stored = { 'cp-1': [flannelImage], 'cp-3': [oldImage] };

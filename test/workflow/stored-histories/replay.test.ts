@@ -38,8 +38,10 @@ const unrecorded = [
   'releaseCluster',
   'removeEtcdMember',
   'revokeKubeconfig',
+  'rotateKeys',
   'startScheduledPatch',
   'uncordonNode',
+  'updateRuntime',
 ];
 
 test('each workflow type has a stored history, or is known to have none', () => {

@@ -1,16 +1,25 @@
 import { expect, test } from 'vitest';
-import { isPoweredOff } from '../../../../domain/hosts/power-status.ts';
+import { readPowerStatus } from '../../../../domain/hosts/power-status.ts';
+
+const chassis = (state: string) => `System Power         : ${state}\nPower Overload       : false\nPower Restore Policy : always-off\n`;
+const redfish = (state: string) => JSON.stringify({ IndicatorLED: 'Off', PowerState: state, Status: { State: 'Enabled' }, Hot: false });
 
 test.each([
-  ['Chassis Power is off\n', true],
-  ['Chassis Power is on\n', false],
-  ['shut off\n', true],
-  ['running\n', false],
-  ['false', true],
-  ['true', false],
-  ['PoweredOff', true],
-  ['', false],
-  ['Error: Unable to establish IPMI v2 session', false],
-])('whether the output %j of a power status command means that the host is off: %s', (printed, off) =>
-  expect(isPoweredOff(printed)).toBe(off),
-);
+  ['Chassis Power is off\n', 'off'],
+  ['Chassis Power is on\n', 'on'],
+  ['shut off\n\n', 'off'],
+  ['running\n', 'on'],
+  ['false', 'off'],
+  ['true', 'on'],
+  ['PoweredOff', 'off'],
+  ['status: stopped\n', 'off'],
+  [chassis('on'), 'on'],
+  [chassis('off'), 'off'],
+  [redfish('On'), 'on'],
+  [redfish('Off'), 'off'],
+  [redfish('PoweringOff'), 'unknown'],
+  ['{"locked": false}', 'unknown'],
+  ['outlet 1 on, outlet 2 off', 'unknown'],
+  ['', 'unknown'],
+  ['Error: the link is down', 'unknown'],
+])('the output %j of a power status command means %s', (printed, status) => expect(readPowerStatus(printed)).toBe(status));
