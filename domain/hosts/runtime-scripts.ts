@@ -54,6 +54,7 @@ timeout 90 systemctl restart containerd 2>/dev/null || {
   journalctl --identifier=containerd --identifier='(containerd)' --output=cat --no-pager --since="@$began" | grep -v level=info | tail -n 3 >&2
   exit 1
 }
+said=$(${runtimeFolder}/runc --version 2>&1) || { echo "runc does not start: $said" >&2; exit 1; }
 rm -rf ${trial}; mkdir ${trial}; ln ${ctr} ${trial}/
 printf '[slipway] Starting a container\\n'
 said=$(timeout 60 ${ctr} --namespace slipway run --rm --null-io --rootfs ${trial} "trial-$began" /ctr --version 2>&1) ||

@@ -146,9 +146,7 @@ test('images can come from a registry, and say what they are', async () => {
 test.for(['runc', 'containerd'])('a %s that does not start is taken back, and no other host gets it', slowly, async (program) => {
   await copyBroken(program);
   await installed().succeed([...(await write({ runc: 'default', [program]: 'v9.9.9' })), '--detach']);
-  const words = new RegExp(
-    `Blocked[^]*md-0-\\w+ has its former runtime again[^]*${program === 'runc' ? 'a container does not start' : 'containerd needs a newer kernel'}`,
-  );
+  const words = new RegExp(`Blocked[^]*md-0-\\w+ has its former runtime again[^]*${program} needs a newer kernel`);
   await untilTrue('the block', async () => words.test(await describe(staging)), { everyMs: 3000, timeoutMs: 5 * 60_000 });
   note(await describe(staging));
   expect((await getSoftware()).map(({ running }) => running)).toMatchObject([defaults, defaults, defaults]);
