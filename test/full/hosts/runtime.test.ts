@@ -173,8 +173,10 @@ test("the releases and the owner's settings survive an upgrade, and a new Machin
   await installed().succeed(await write({}, versions.kubernetes));
   await expectRunning(named);
   expect(await onAll('tail -n 1 /etc/containerd/config.toml')).toEqual(lab.hosts.map(() => expect.stringContaining('# by the owner')));
-  const worker = (await getSoftware()).find(({ machine }) => machine.includes('-md-0-'))?.machine ?? '';
-  expect(await installed().succeed(['delete', 'machine', worker, '--yes'])).not.toContain('update runtime');
+  const scale = (replicas: number) =>
+    installed().succeed(['scale', `machinedeployment/${staging}-md-0`, `--replicas=${replicas}`, '--yes']);
+  await scale(0);
+  expect(await scale(1)).not.toContain('update runtime');
   await expectRunning(named);
 });
 
