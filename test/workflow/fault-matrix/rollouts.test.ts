@@ -1,6 +1,6 @@
 import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
-import { APPROVAL_GATES, APPROVE_BEFORE_ANNOTATION } from '../../../api/approval-gates.ts';
+import { APPROVE_BEFORE_ANNOTATION } from '../../../api/approval-gates.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { withOldFlannel } from '../old-flannel.ts';
 import { simulatedDesired } from '../simulated-world.ts';
@@ -14,7 +14,7 @@ describeMatrix({
   name: 'rollouts',
   manifest: (cluster, { controlPlanes, workers }) => {
     const desired = ofVersion(simulatedDesired(cluster, controlPlanes, workers), from);
-    const annotations = { ...desired.metadata.annotations, [APPROVE_BEFORE_ANNOTATION]: APPROVAL_GATES.join(',') };
+    const annotations = { ...desired.metadata.annotations, [APPROVE_BEFORE_ANNOTATION]: 'control-plane,after-canary' };
     return { ...desired, metadata: { ...desired.metadata, annotations } };
   },
   drive: async (cluster) => {
@@ -73,7 +73,7 @@ async function expectWords(cluster: DrivenCluster): Promise<void> {
   const { state } = await cluster.look();
   const gates = (state.rollouts?.approvals ?? []).map(({ gate }) => gate).toSorted();
   const odd = state.machines.filter(({ version }) => version !== to).map(({ name, version }) => `${name} is of ${version}`);
-  if (gates.join() !== APPROVAL_GATES.toSorted().join()) odd.push(`approved was only ${gates.join()}`);
+  if (gates.join() !== 'after-canary,control-plane') odd.push(`approved was only ${gates.join()}`);
   if ((state.rollouts?.paused ?? []).length > 0) odd.push('a rollout is still paused');
   if (odd.length > 0) throw new Error(odd.join('\n'));
 }
