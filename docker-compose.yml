@@ -242,6 +242,7 @@ services:
   temporal-ui:
     <<: [*temporal, *closed]
     image: temporalio/ui:2.54.1
+    env_file: [{ path: 'deploy/${SLIPWAY_CLOSED:+closed}.ui.env', required: false }]
     restart: unless-stopped
     mem_limit: 256m
     depends_on:
