@@ -36,9 +36,9 @@ test('the last of three control planes is backed up running, restarted and stopp
   expect(await backUp('restarted')).toContain(said);
   await readInside(survivor, 'systemctl stop kubelet; pkill -KILL -x etcd; sleep 1');
   expect(await backUp('stopped')).toContain(said);
-  expect(await readInside(survivor, 'ls /var/lib/slipway/snapshots; ctr -n k8s.io snapshots list | grep slipway; pgrep -x etcd; true')).toBe(
-    '',
-  );
+  expect(
+    await readInside(survivor, 'ls /var/lib/slipway/snapshots; ctr -n k8s.io snapshots list | grep slipway; pgrep -x etcd; true'),
+  ).toBe('');
 
   const recovered = await installation.run(['recover', cluster, '--yes']);
   expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(said)]);
