@@ -32,13 +32,14 @@ export type AddFlags = JumpFlags & {
   readonly trustOnFirstUse?: true;
 };
 
+const refuse = (what: string) => new UsageError({ what, unchanged: 'nothing was sent' });
+
 /**
  * Adds hosts to the inventory. Without a key file, the user's own ssh installs a login for Slipway.
  * @throws UsageError before anything is sent; ConflictError or HostUnfitError for the first host that is refused
  */
 export async function addHosts(addresses: readonly string[], flags: AddFlags): Promise<void> {
   warnIfOpen(localHome());
-  const refuse = (what: string) => new UsageError({ what, unchanged: 'nothing was sent' });
   if (addresses.length > 1 && (flags.name ?? flags.fingerprint) !== undefined) throw refuse('--name and --fingerprint apply to one host');
   const hosts = addresses.map((given) => {
     const [, user = flags.user, address = given] = /^([^@]+)@(.+)$/.exec(given) ?? [];
@@ -46,8 +47,9 @@ export async function addHosts(addresses: readonly string[], flags: AddFlags): P
   });
   const { keyFile, jumpKeyFile, jumpFingerprint } = flags;
   const hasJumpHost = typeof hosts[0]?.jumpHost === 'object';
-  if (!hasJumpHost && (jumpKeyFile ?? jumpFingerprint) !== undefined)
+  if (!hasJumpHost && (jumpKeyFile ?? jumpFingerprint) !== undefined) {
     throw refuse('--jump-key-file and --jump-fingerprint need a jump host in --jump');
+  }
   if (hasJumpHost && (jumpKeyFile ?? keyFile) === undefined) throw refuse('--jump needs --jump-key-file or --key-file');
   if (keyFile !== undefined && hosts.some(({ user }) => user === undefined)) throw refuse("required option '--user <user>' not specified");
   const [key, jumpKey] = await Promise.all([keyFile, jumpKeyFile].map(async (path) => path && requireKey(path)));

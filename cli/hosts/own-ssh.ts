@@ -39,8 +39,9 @@ export async function addByOwnSsh(
     new HostUnfitError({ what: `${address}: ${what}`, unchanged: 'it was not added', next });
   try {
     const settings = await ssh(['-G']);
-    if (settings === undefined)
+    if (settings === undefined) {
       throw unfit('ssh is not installed, or refuses its configuration', 'the same command with --user and --key-file');
+    }
     const setting = (name: string) => new RegExp(`^${name} (.+)$`, 'm').exec(settings)?.[1];
     if ((setting('proxyjump') ?? setting('proxycommand')) !== undefined && host.jumpHost === undefined) {
       throw unfit(
@@ -49,8 +50,9 @@ export async function addByOwnSsh(
       );
     }
     const hostKey = /^(?:ssh|ecdsa)-\S+ \S+/m.exec((await ssh([], `sh -c ${quote(`exec 2>/dev/null; echo; ${readHostKeys}`)}`)) ?? '')?.[0];
-    if (hostKey === undefined)
+    if (hostKey === undefined) {
       throw unfit('your ssh cannot log in, or finds no host key in /etc/ssh', `ssh ${shellWord(address)}   (must work)`);
+    }
     const file = join(folder, 'key');
     await run('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', 'slipway', '-f', file], false);
     const [key, publicKey] = [await readFile(file, 'utf8'), (await readFile(`${file}.pub`, 'utf8')).trim()];

@@ -44,8 +44,9 @@ async function readPools(
   { keyFile, jumpHost, jumpKeyFile, jumpHostKey }: HostDefaults,
   { ownLogin, group }: Choice,
 ): Promise<ReadHosts> {
-  if ((ownLogin ?? group) !== undefined)
+  if ((ownLogin ?? group) !== undefined) {
     throw new UsageError({ what: '--own-login and --group do not apply to an SSHHostPool', unchanged: 'no host was added' });
+  }
   const result = parseHostPools(text, { source });
   if (!result.ok) throw explainProblems([{ source }], result.problems);
   tellWarnings(result.warnings);
@@ -88,8 +89,9 @@ async function readList(
   const hosts = list.hosts
     .filter(({ labels }) => group === undefined || group === 'all' || labels?.[`group.${group}`] === 'true')
     .map((host): ListedHost & { readonly line: number } => ({ ...defaults, ...host }));
-  if (hosts.length === 0 && group !== undefined)
+  if (hosts.length === 0 && group !== undefined) {
     throw new UsageError({ what: `${source} has no host in the group ${group}`, unchanged: 'no host was added' });
+  }
   const paths = [...new Set(hosts.flatMap(({ keyFile, jumpKeyFile }) => [ownLogin ? [] : (keyFile ?? []), jumpKeyFile ?? []].flat()))];
   const keys = new Map(await Promise.all(paths.map(async (path): Promise<[string, PrivateKey]> => [path, await readPrivateKey(path)])));
   const problems: ListProblem[] = [];

@@ -129,8 +129,9 @@ function* judgeTools({ missingTools, packageManager, isImmutable, image }: HostF
 
 function* judgeSize({ cpus, memoryMiB, diskMiB, diskSizeMiB, runMiB, swapMiB, cgroups }: HostFacts): Iterable<HostFinding> {
   const forWorkers = 'Use the host only for workers, or give it more.';
-  if (cpus < controlPlaneSize.cpus)
+  if (cpus < controlPlaneSize.cpus) {
     yield warn('cpu', `${cpus} CPU: too few for a control plane, which needs ${controlPlaneSize.cpus}`, forWorkers);
+  }
   if (memoryMiB < needed.memoryMiB) {
     yield fail(
       'memory',

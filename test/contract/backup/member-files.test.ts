@@ -50,7 +50,7 @@ test.for([
   assert(taken !== undefined);
   expect(taken.withoutLog).toBe(withoutLog);
   await using scratch = await makeScratch();
-  copyFileSync(join(folder, 'backups/b/etcd-snapshot.db'), join(scratch.folder, snapshotFile));
+  copyFileSync(join(folder, 'snapshots/b/etcd-snapshot.db'), join(scratch.folder, snapshotFile));
   const request = { scratch, tools, kubernetesVersion: '', where: 'b' };
   const restored = await restoreThrowaway({ ...request, expected: taken.etcd, signal: AbortSignal.timeout(60_000) });
   expect(restored).toMatchObject({ revision, etcdVersion: taken.etcd.version });
