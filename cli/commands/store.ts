@@ -10,6 +10,7 @@ import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { renderNext } from '../render/next.ts';
 import { writeData, writeStory } from '../terminal.ts';
+import { counted } from '../render/text.ts';
 
 type CopyFlags = { readonly from?: string; readonly to?: string; readonly output: OutputFormat };
 
@@ -54,7 +55,7 @@ async function changeKey({ file }: { readonly file?: string }): Promise<void> {
     'no secret is lost, and the same command continues the change',
   );
   if (answer.kind !== 'changed') throw new TypeError(`the program that changes the key gave the unexpected answer "${answer.kind}"`);
-  writeStory(`encrypted ${answer.count} secrets with the key in ${answer.path}: keep a copy of it, and give it to every worker`);
+  writeStory(`encrypted ${counted(answer.count, 'secret')} with the key in ${answer.path}: keep a copy of it, and give it to every worker`);
   writeStory(renderNext([...(file === undefined ? [] : [`export SLIPWAY_STORE_KEY_FILE=${shellWord(answer.path)}`]), 'slipway up']));
 }
 

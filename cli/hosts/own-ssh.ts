@@ -38,7 +38,7 @@ export async function addByOwnSsh(
   const unfit = (what: string, ...next: readonly string[]) =>
     new HostUnfitError({ what: `${address}: ${what}`, unchanged: 'it was not added', next });
   try {
-    const settings = await ssh(['-G']);
+    const settings = await ssh(['-G', '-T']);
     if (settings === undefined) {
       throw unfit('ssh is not installed, or refuses its configuration', 'the same command with --user and --key-file');
     }
