@@ -69,7 +69,7 @@ async function checkAtStart(inbox: ClusterInbox, id: string, seen: PlanFacts | u
   const { allocation, operations } = inbox.current();
   if (uncheckedPlan(currentOperation({ operations }, id)) === undefined || allocation === undefined) return go;
   // A cluster whose create has failed before its API server ran has nothing to read.
-  if (!isInitialized(inbox.current())) return go;
+  if (!isInitialized(inbox.current())) return markChecked(inbox, id);
   const facts = seen ?? (await observePlanFacts(factsRequest(inbox.current(), allocation)));
   const { checks: _checks, isPreview: _isPreview, ...observed } = facts;
   const unknown = Object.values(observed).flatMap((fact) => (fact.known ? [] : [fact.reason]));
@@ -81,7 +81,14 @@ async function checkAtStart(inbox: ClusterInbox, id: string, seen: PlanFacts | u
   if (now?.phase !== 'Running' || agreed === undefined) return go;
   const order = orderOf(state.desired, projectSteps(state, id, facts).steps);
   if (order.hash !== agreed.hash) return { action: 'stop', reasons: compareOrders(agreed.lanes, order.lanes) };
-  inbox.update((current) => withOperation(current, { ...now, plan: { ...agreed, checked: true } }));
+  return markChecked(inbox, id);
+}
+
+function markChecked(inbox: ClusterInbox, id: string): Checked {
+  inbox.update((state) => {
+    const operation = currentOperation(state, id);
+    return operation?.plan === undefined ? state : withOperation(state, { ...operation, plan: { ...operation.plan, checked: true } });
+  });
   return go;
 }
 
