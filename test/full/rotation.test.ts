@@ -35,7 +35,22 @@ const untilGate = () =>
 
 async function expectServing(): Promise<void> {
   expect((await getNodes(kubectl)).map(isReady)).not.toContain(false);
-  expect(await kubectl('-n', 'kube-system', 'logs', '-l', 'k8s-app=kube-proxy')).not.toBe('');
+  const logs = (await getNodes(kubectl)).map(async ({ metadata }) => {
+    const pod = await kubectl(
+      '-n',
+      'kube-system',
+      'get',
+      'pods',
+      '-l',
+      'k8s-app=kube-proxy',
+      '--field-selector',
+      `spec.nodeName=${metadata.name}`,
+      '-o',
+      'name',
+    );
+    return kubectl('-n', 'kube-system', 'logs', pod.trim());
+  });
+  expect(await Promise.all(logs)).not.toContain('');
 }
 
 beforeAll(async () => {
@@ -51,7 +66,10 @@ test('a rotation is aborted at its gate, and the cluster has only its old keys a
   await untilGate();
   expect(await apply({ all: 0 })).toMatchObject({ code: 0 });
   expect(await findOpen()).toEqual(['ca', 'frontProxyCa', 'serviceAccount']);
-  expect(await kubectl('get', 'configmap/kube-root-ca.crt', '-o', 'jsonpath={.data}')).toBe(authority);
+  // The restarted controller manager writes it once it has won its election.
+  await expect
+    .poll(() => kubectl('get', 'configmap/kube-root-ca.crt', '-o', 'jsonpath={.data}'), { timeout: 60_000, interval: 1000 })
+    .toBe(authority);
   await expectServing();
 });
 
