@@ -12,6 +12,7 @@ import { findSoftwareFiles, nameSoftwareFile } from '../../../config/software-fi
 import { platformOf, softwareDir } from '../../../config/tool-paths.mjs';
 import { writeTar } from '../../../setup/tar-files.mjs';
 import { readInside } from '../../e2e/harness/docker.ts';
+import { kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { killProcess, requireProcess } from '../../e2e/harness/local-processes.ts';
 import { note } from '../../e2e/harness/note.ts';
 import { untilTrue } from '../../e2e/harness/until.ts';
@@ -114,11 +115,15 @@ async function startRegistry(address: string) {
 }
 
 beforeAll(async () => {
+  await installed().succeed(['setup', '--only', 'hosts', '--kubernetes-version', releaseBefore]);
   lab = await startHomeLab(installed().home.root, { count: 3, label: 'runtime' });
   registry = await startRegistry(lab.freeAddress(1));
   await onAll(`systemd-run socat TCP-LISTEN:5000,bind=127.0.0.1,fork TCP:${lab.freeAddress(1)}:${registry.port}`);
   await installed().succeed(lab.importHosts);
   await installed().succeed(await write({}));
+  await (
+    await kubectlFor(installed(), prod)
+  )('--namespace', 'kube-system', 'rollout', 'status', 'deployment/coredns');
   await onAll("echo '# by the owner' >>/etc/containerd/config.toml");
 }, 30 * 60_000);
 afterAll(() => Promise.all([lab[Symbol.asyncDispose](), registry.close()]));
