@@ -139,9 +139,10 @@ test('images can come from a registry, and say what they are', async () => {
   expect([...registry.pulled]).toEqual(expect.arrayContaining(['etcd', 'kube-apiserver', 'kube-proxy', 'coredns']));
   const users = (await onAll('ps -C coredns,pause -o uid=,comm=')).join('\n').replaceAll(/ +/g, ' ');
   expect(users).toMatch(/65532 coredns[^]*65535 pause|65535 pause[^]*65532 coredns/);
-  const [said = ''] =
-    await onAll(`crictl inspecti ${networkPoliciesImage}; getcap $(find /var/lib/containerd -name coredns -type f | head -n 1)
-    find /var/lib/containerd -path '*/status.d/iptables' | xargs grep -h ^Package; cat /opt/slipway/sbom.cdx.json`);
+  const said = String(
+    await onAll(`crictl inspecti ${networkPoliciesImage}; find /var/lib/containerd -name coredns -type f | xargs -r getcap
+    find /var/lib/containerd -path '*/status.d/iptables' | xargs grep -h ^Package; cat /opt/slipway/sbom.cdx.json`),
+  );
   for (const part of ['kubernetes-sigs/kube-network-policies', 'compiled with changes', 'cap_net_bind_service=ep', 'Package: iptables']) {
     expect(said).toContain(part);
   }

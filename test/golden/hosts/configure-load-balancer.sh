@@ -1,4 +1,5 @@
 set -eu
+umask 022
 put() { # PATH CONTENT; fails where it was like that before
   printf '%s' "$2" >"$1.new" || exit 1
   if cmp -s "$1.new" "$1"; then rm -f "$1.new"; return 1; fi

@@ -70,6 +70,7 @@ const expected: HostFacts = {
   hostName: { name: 'rack-1', resolves: true },
   machineId: '8c9a1d8fd7fe4a3b9df1f2ab1c31b1c2',
   nodeAddress: '10.0.0.5',
+  isLeased: true,
   cluster: {
     files: ['/etc/kubernetes/admin.conf', '/etc/kubernetes/kubelet.conf'],
     networks: ['/etc/cni/net.d/10-calico.conflist'],
