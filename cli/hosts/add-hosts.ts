@@ -42,7 +42,7 @@ export async function addHosts(addresses: readonly string[], flags: AddFlags): P
   warnIfOpen(localHome());
   if (addresses.length > 1 && (flags.name ?? flags.fingerprint) !== undefined) throw refuse('--name and --fingerprint apply to one host');
   const hosts = addresses.map((given) => {
-    const [, user = flags.user, address = given] = /^([^@]+)@(.+)$/.exec(given) ?? [];
+    const [, user = flags.user, address = given] = (flags.user === undefined && /^([^@]+)@(.+)$/.exec(given)) || [];
     return orRefuse(readHost(toFields({ ...flags, ...defined({ user }), address }), 1));
   });
   const { keyFile, jumpKeyFile, jumpFingerprint } = flags;

@@ -24,6 +24,7 @@ const unrecorded = [
   'answerReader',
   'autoscaleCluster',
   'closeEndpoints',
+  'configureFirewall',
   'ensureInfrastructure',
   'findFleets',
   'issueKubeconfig',
