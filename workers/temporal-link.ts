@@ -32,7 +32,7 @@ export async function connectTemporal() {
     const before = current;
     current = await connectPair({ ...before.options, ...renewed });
     for (const worker of workers) worker.connection = current.native;
-    // Leaves the former client to fall idle, because a retry of Temporal's library on a closed one would end the process.
+    // Closes only the native connection. Temporal's client may still retry a call, which on a closed connection would crash the worker.
     setTimeout(() => void before.native.close().catch(() => undefined), LINGER_MS).unref();
     logger.info('the worker uses new certificates for Temporal');
   };

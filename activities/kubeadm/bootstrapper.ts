@@ -17,7 +17,7 @@ import { stopApiServerScript, stopControlPlaneScript } from '../../domain/kubead
 import { kubeadmLimits, longestWaitSeconds } from '../../domain/kubeadm/time-limits.ts';
 import { upgradeScript, deprecatedUseScript } from '../../domain/kubeadm/upgrade-scripts.ts';
 import { certificateExpiry } from '../pki/certificate-authority.ts';
-import { type Bootstrapper, type BootstrapOptions } from '../seams/bootstrapper.ts';
+import { type Bootstrapper, type BootstrapOptions, type StagedFiles } from '../seams/bootstrapper.ts';
 import { type CommandRunner, type RemoteFile, type SshTarget, type CommandResult } from '../seams/command-runner.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 import { lastStartScript } from '../ssh/durable-script.ts';
@@ -26,7 +26,7 @@ import { configureEgress } from './configure-egress.ts';
 import { configureLogin } from './configure-login.ts';
 import { CertificateUnreadableError, NoPackageSourcesError, UpdatesFailedError } from './errors.ts';
 import { kubeletProblemScript, readKubeletProblem } from './kubelet-problem.ts';
-import { settingsPaths, settingsScript } from '../../domain/kubeadm/settings-script.ts';
+import { settingsPaths, settingsScript, type SettingsChange } from '../../domain/kubeadm/settings-script.ts';
 import { keyScript, readKeyMarkScript } from '../../domain/kubeadm/key-scripts.ts';
 
 const filesTimeoutMs = 30_000;
@@ -58,7 +58,7 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
   const read = (target: SshTarget, script: string, signal: AbortSignal) => runner.run(target, script, { signal, timeoutMs: readTimeoutMs });
   const changeFiles = async (
     target: SshTarget,
-    { desired, machine, staged, step, generation }: Omit<Parameters<Bootstrapper['changeSettings']>[1], 'changed' | 'removed'>,
+    { desired, machine, staged, step, generation }: Pick<SettingsChange, 'desired' | 'machine'> & StagedFiles,
     { name, script }: { readonly name: string; readonly script: string },
     options: BootstrapOptions,
   ): Promise<CommandResult> => {

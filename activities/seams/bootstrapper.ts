@@ -10,6 +10,9 @@ import type { CommandResult, RemoteFile, SshTarget } from './command-runner.ts';
 import type { SettingsChange } from '../../domain/kubeadm/settings-script.ts';
 import type { KeyChange } from '../../domain/kubeadm/key-scripts.ts';
 
+/** The files to write before a change's script runs, and the workflow step and attempt that the script belongs to. */
+export type StagedFiles = { readonly staged: readonly RemoteFile[]; readonly step: number; readonly generation: number };
+
 export type BootstrapOptions = {
   readonly signal: AbortSignal;
   /** Receives each complete line of kubeadm's output, or the name of the phase that it runs. */
@@ -114,19 +117,11 @@ export interface Bootstrapper {
   /** Returns the lines of the metric apiserver_requested_deprecated_apis of this Machine's API server. */
   readDeprecatedUse(target: SshTarget, signal: AbortSignal): Promise<string>;
   /** Writes the `staged` files and changes the Machine's settings, once for each workflow step (`step`). Resolves with any exit code. */
-  changeSettings(
-    target: SshTarget,
-    command: SettingsChange & { readonly staged: readonly RemoteFile[]; readonly step: number; readonly generation: number },
-    options: BootstrapOptions,
-  ): Promise<CommandResult>;
+  changeSettings(target: SshTarget, command: SettingsChange & StagedFiles, options: BootstrapOptions): Promise<CommandResult>;
   /** Returns the `mark` of the last change of keys that the Machine has finished. */
   readKeyMark(target: SshTarget, signal: AbortSignal): Promise<string>;
   /** Like `changeSettings`, for a phase of a rotation of keys. */
-  changeKeys(
-    target: SshTarget,
-    command: KeyChange & { readonly staged: readonly RemoteFile[]; readonly step: number; readonly generation: number },
-    options: BootstrapOptions,
-  ): Promise<CommandResult>;
+  changeKeys(target: SshTarget, command: KeyChange & StagedFiles, options: BootstrapOptions): Promise<CommandResult>;
   /** Returns the kubelet's own message about why it cannot register its Node, or undefined if it logs none. */
   kubeletProblem(target: SshTarget, signal: AbortSignal): Promise<string | undefined>;
   /**

@@ -32,8 +32,8 @@ const HEADER_BYTES = PREFIX_BYTES + NONCE_BYTES + TAG_BYTES;
 const CIPHER = 'aes-256-gcm';
 
 /**
- * Returns a box that encrypts with `key`, and also opens what was encrypted or sealed for the store's former keys. Fingerprints stay those
- * of the first key, because they are the names of secrets.
+ * Returns a box that encrypts with `key`, and also opens what was encrypted or sealed for the store's former keys. `fingerprint` keeps
+ * using the store's first key, because stored references to secrets contain fingerprints.
  */
 export function createChangedBox(key: StoreKey, former: readonly StoreKey[]): SecretBox {
   const [own, earlier] = [

@@ -10,7 +10,7 @@ import { writePrivateFile } from '../kubeconfig/private-file.ts';
 /** Name in the certificate of a closed installation's server. */
 export const SERVER_NAME = 'slipway';
 
-/** A holder of a token. `role` is one of Temporal's, and `since` is in ISO 8601. */
+/** A user of a closed installation. `role` is the Temporal role in the user's token, and `since` is a time in ISO 8601. */
 export type User = { readonly name: string; readonly role: 'admin' | 'write' | 'read'; readonly since: string };
 
 /** Names of the tokens that Slipway issues for itself. */

@@ -36,7 +36,7 @@ export async function requireServer(): Promise<void> {
 
 /** Downloads Temporal's server and Web UI if they are missing. Returns false if they would have to be compiled. */
 export async function downloadServer(): Promise<boolean> {
-  // Set-up takes the CLI from a package only if the site of Temporal's releases does not answer, and asking again could take long.
+  // If set-up got Temporal's CLI from PyPI, the release site was unreachable. Skips the download then, which could take long to fail.
   const isOffline = lastLogLines(join(toolPath('temporal'), '..', '..', 'source')) === 'package';
   if (!hasServer() && !isOffline) await runSetup(['--only', 'server', '--for-demo'], 'stderr');
   return hasServer();

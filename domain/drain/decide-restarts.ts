@@ -3,7 +3,7 @@ import type { DrainPod } from './drain-pod.ts';
 /** `startedAt` is the start of its oldest running container in epoch milliseconds; Infinity if none runs. */
 export type RotatedPod = DrainPod & { readonly hasToken: boolean; readonly startedAt: number };
 
-/** A program reads the cluster's authority when it starts, and an old one its token too. A Pod without a token gets neither. */
+/** True if a Pod has a service-account token and started before `renewedAt`. It may have read ca.crt and the token only at its start. */
 export function mayHaveOldKeys({ hasToken, startedAt }: RotatedPod, renewedAt: number): boolean {
   return hasToken && startedAt < renewedAt;
 }

@@ -69,7 +69,7 @@ function rank({ role, clusterUid }: HostRequest, host: Host): number {
   return role === 'control-plane' ? doubts : -doubts;
 }
 
-/** True if a host has less than kubeadm asks of a control plane. */
+/** True if a host has fewer CPUs or less memory than kubeadm requires for a control plane. */
 export function isTooSmall({ facts }: Host): boolean {
   return facts !== undefined && (facts.cpus < controlPlaneSize.cpus || facts.memoryMiB < controlPlaneSize.memoryMiB);
 }

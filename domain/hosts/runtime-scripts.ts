@@ -63,7 +63,7 @@ rm -rf ${trial}
 said=$(echo '{"cniVersion":"1.0.0"}' | CNI_COMMAND=VERSION /opt/slipway/cni/bridge 2>&1) ||
   { echo "the CNI plugins do not start: $said" >&2; exit 1; }`;
 
-/** A container keeps the shim that has started it, so the Pods that a drain leaves must start again. */
+/** Ends the containers that the drain has left, so that the kubelet starts them with the new shim and runc. */
 const endContainers = `for signal in TERM KILL; do
   ${ctr} --namespace k8s.io tasks list --quiet | xargs -r -n 1 ${ctr} --namespace k8s.io tasks kill --signal "SIG$signal" 2>/dev/null || true
   for _ in $(seq 30); do [ -z "$(${ctr} --namespace k8s.io tasks list --quiet)" ] || sleep 1; done

@@ -46,7 +46,7 @@ export function restartedForKeys({
   phase,
   names,
 }: Pick<KeyChange, 'machine' | 'phase' | 'names'>): readonly (StaticPod | 'kubelet')[] {
-  // A kubelet that starts requests new tokens for all its Pods.
+  // Restarting the kubelet makes it request new service-account tokens for all its Pods.
   if (phase === 'renew') return names.includes('ca') || names.includes('serviceAccount') ? ['kubelet'] : [];
   if (machine.role === 'worker') return names.includes('ca') ? ['kubelet'] : [];
   if (names.every((name) => name === 'ssh')) return [];
@@ -122,7 +122,7 @@ function renewKubelet({ desired, machine }: KeyChange): readonly string[] {
   ];
 }
 
-/** Adds keys before it removes any, and replaces the file in one move, so that no failure locks Slipway out. */
+/** Adds the `trusted` keys to authorized_keys before it removes the `retired` ones, so that a failure cannot lock Slipway out. */
 function authorize({ ssh: { user, trusted, retired } }: KeyChange): readonly string[] {
   return [
     `keys=$(getent passwd ${quote(user)} | cut -d: -f6)/.ssh/authorized_keys`,

@@ -7,7 +7,7 @@ import { findOwner, ownerOf } from '../state/owner.ts';
 import { touchesOwner } from '../state/scope.ts';
 import { describeRuntime } from '../../api/runtime.ts';
 
-/** A Machine whose host should run another image or runtime, and is not known to. `brings` is a commit, or a runtime's releases. */
+/** An outstanding update of a Machine's host. `brings` is the wanted image's commit, or the wanted runtime from `describeRuntime`. */
 export type ImageUpdate = { readonly machine: Machine; readonly kind: 'UpdateImage' | 'UpdateRuntime'; readonly brings: string };
 
 /** What a Machine records as its runtime from the start of an update until that has succeeded. */

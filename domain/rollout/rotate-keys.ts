@@ -32,7 +32,7 @@ export function phaseId({ phase, isBack }: KeyRotation): string {
   return isBack ? `${phase} back` : phase;
 }
 
-/** True if the next phase makes the old keys stop working. */
+/** True if the rotation is about to start `distrust`, after which the old keys no longer work. */
 export function endsOldKeys(rotation: KeyRotation | undefined): boolean {
   return rotation?.phase === 'distrust' && !rotation.isBack && !rotation.isFinal;
 }
