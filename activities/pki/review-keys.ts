@@ -47,14 +47,15 @@ export async function reviewKeys(deps: Deps, request: Request, signal: AbortSign
       ? []
       : await Promise.all(withBundles.map(async ([version, kind]) => ({ kind, all: await read(bundleSchema, version, kind) })));
   const issued = to.ca === undefined ? [] : await deps.kubeconfigs.list(cluster.uid);
+  const tokens = to.serviceAccount === undefined ? [] : await read(tokenSchema, 'v1', 'Secret');
   return describeDependents({
     'kubeconfigs; get them anew': issued
       .filter(
         ({ issued: { issuedAt, expiresAt }, revoked }) => revoked === undefined && issuedAt < ring.changedAt && expiresAt > deps.now(),
       )
       .map(({ issued: { id, user } }) => `${id} of ${user}`),
-    'tokens in Secrets; create them anew': (await read(tokenSchema, 'v1', 'Secret'))
-      .filter(({ metadata }) => to.serviceAccount !== undefined && Date.parse(metadata.creationTimestamp) < renewedAt)
+    'tokens in Secrets; create them anew': tokens
+      .filter(({ metadata }) => Date.parse(metadata.creationTimestamp) < renewedAt)
       .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
     'Pods that may have read the old keys only at their start; restart them, or set restartPods': pods
       .filter(({ uid }) => old.has(uid))
