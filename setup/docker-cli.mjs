@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { cacheDir } from '../config/tool-paths.mjs';
 import { CommandError, runCommand, tryCommand } from './run-command.mjs';
+import { relative } from 'node:path';
 
 /** Label with a digest of everything from which an image was built. */
 export const contentLabel = 'slipway.dev/content';
@@ -28,7 +29,8 @@ export function containerName(purpose) {
  * @param {import('./run-command.mjs').CommandOptions} [options]
  */
 export function docker(args, options) {
-  return runCommand('docker', args, { ...options, tidiesUp: args[0] === 'rm' });
+  // Images must have the engine's architecture, because they get programs of that one.
+  return runCommand('docker', args, { ...options, env: { ...options?.env, DOCKER_DEFAULT_PLATFORM: '' }, tidiesUp: args[0] === 'rm' });
 }
 
 /**
@@ -80,13 +82,17 @@ export async function imageContent(reference) {
 }
 
 /**
- * Pulls an image unless the engine has it.
+ * Pulls an image unless the engine has it for its own architecture.
  * @param {string} image
  * @param {import('./run-command.mjs').CommandOptions} options
  * @returns {Promise<string | undefined>} the cause if it cannot be pulled
  */
 export async function whyNotPulled(image, options) {
-  if ((await tryCommand('docker', ['image', 'inspect', image])) !== undefined) return undefined;
+  const [engine, local] = await Promise.all([
+    engineState(),
+    tryCommand('docker', ['image', 'inspect', '--format={{.Architecture}}', image]),
+  ]);
+  if (engine.state === 'ready' && local?.trim() === engine.arch) return undefined;
   try {
     await docker(['pull', '--quiet', image], { timeoutMs: 5 * 60_000, ...options });
     return undefined;
@@ -110,4 +116,13 @@ export async function removeReplacedImages() {
     // Docker refuses to remove an image while a Machine uses it. A later set-up removes it then.
     await tryCommand('docker', ['image', 'rm', id]);
   }
+}
+
+/**
+ * Returns true if the engine is Ubuntu's snap, which reads only the home's folders that are not hidden.
+ * @param {string} root the engine's data folder
+ * @param {{cache: string, home: string}} folders
+ */
+export function isHiddenFromSnap(root, { cache, home }) {
+  return root.startsWith('/var/snap/') && relative(home, cache).startsWith('.');
 }

@@ -1,7 +1,7 @@
 // @ts-check
 /** Plans the steps for everything that is missing, after checking that each of them is possible. */
 import { readdir, rm } from 'node:fs/promises';
-import { availableParallelism, loadavg } from 'node:os';
+import { availableParallelism, loadavg, homedir } from 'node:os';
 import { join } from 'node:path';
 import { cacheDir, platformOf, softwareDir } from '../config/tool-paths.mjs';
 import { releaseOf, versions } from '../api/versions.mjs';
@@ -24,6 +24,7 @@ import { again, exitCodes, goProblem, SetupProblem } from './problems.mjs';
 import { step } from './step.mjs';
 import { checkout } from './survey.mjs';
 import { installDebianPackages } from './apt.mjs';
+import { isHiddenFromSnap } from './docker-cli.mjs';
 
 /** @typedef {import('./survey.mjs').Survey} Survey */
 /** @typedef {import('./parts.mjs').Part} Part */
@@ -72,6 +73,14 @@ export async function planSteps(found, kubernetesVersion) {
     ...(found.shellcheck ? [] : [packageStep('shellcheck', 'ShellCheck for tests', 'shellcheck')]),
     ...(found.browser ? [] : [packageStep('browser', 'browser for tests', 'chromium')]),
   ];
+  if (engine?.state === 'ready' && !found.machineImage && isHiddenFromSnap(engine.root, { cache: cacheDir(), home: homedir() })) {
+    throw new SetupProblem({
+      code: exitCodes.docker,
+      what: `Docker is installed as a snap, which cannot read ${cacheDir()}`,
+      unchanged: 'nothing was downloaded or built',
+      next: ['export SLIPWAY_CACHE="$HOME/slipway-cache"   (also in your shell\'s profile)', `then run: ${again}`],
+    });
+  }
   checkDisks(await measureDisks(estimateBytes(steps), { go: caches, engine: engine?.state === 'ready' ? engine.root : undefined }));
   const cores = availableParallelism();
   const seconds = estimateSeconds(steps, cores);

@@ -131,8 +131,10 @@ export function createBackupRequestActivities(
         const good = backups.filter(({ damaged }) => damaged === undefined);
         const newest = findNewest(backups);
         const damaged = backups.filter(({ damaged: damage }) => damage !== undefined).map(({ id }) => id);
+        const ours = (await records.findByName(cluster))?.machines.find(({ runsSlipway }) => runsSlipway);
         return {
           ...common,
+          ...(ours !== undefined && (await destination.isLocal?.()) === true && { onlyOn: ours.name }),
           count: good.length,
           ...(damaged.length === 0 ? {} : { damaged }),
           ...(newest === undefined

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rm, stat } from 'node:fs/promises';
+import { mkdir, open, readdir, rm, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { BackupDestination, StoredObject } from '../seams/backup-destination.ts';
 import { hasCode, ifExists, linkNew } from '../store/atomic-files.ts';
@@ -16,6 +16,9 @@ import {
  * never listed.
  */
 const INCOMPLETE = '.incomplete';
+
+/** Linux's numbers for NFS, CIFS, SMB2, Ceph, 9p, and FUSE, which sshfs, rclone and virtiofs use. */
+const remoteFileSystems = [0x69_69, 0xff_53_4d_42, 0xfe_53_4d_42, 0xc3_64_00, 0x1_02_19_97, 0x65_73_55_46];
 
 /** Stores backups in a directory, with mode 0700 for folders and 0600 for files. */
 export function createDirectoryDestination(options: { readonly path: string; readonly create: boolean }): BackupDestination {
@@ -40,6 +43,7 @@ export function createDirectoryDestination(options: { readonly path: string; rea
 
   return {
     location: root,
+    isLocal: async () => !remoteFileSystems.includes((await statfs(root)).type),
     put: (key, body, how) =>
       guard(`write ${key}`, async () => {
         await prepare();

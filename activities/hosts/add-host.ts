@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { summarizeFacts } from '../../domain/hosts/host-facts.ts';
-import type { Host, OrderedHost } from '../../domain/hosts/host.ts';
+import { type Host, type OrderedHost, type HostClaim } from '../../domain/hosts/host.ts';
 import { networkOf } from '../../domain/hosts/judge-among-others.ts';
 import { judgeHost } from '../../domain/hosts/judge-host.ts';
 import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
@@ -19,13 +19,21 @@ import { NoHostKeyError, readHostKey } from './read-host-key.ts';
 import { createRunOnHost } from './run-on-host.ts';
 import { checkTunnel } from './tunnel.ts';
 import { removeLoginScript } from '../../domain/hosts/own-login.ts';
+import { runsSlipway } from './own-host.ts';
 
 const keyTimeoutMs = 10_000;
 /** Timeout for giving a host's kubelet a new address. That restarts the kubelet, which can be slow to stop. */
 const moveTimeoutMs = 60_000;
 
 export type AddedHost =
-  | { readonly host: Host; /** True if the host was in the inventory already. */ readonly updated: boolean }
+  | {
+      readonly host: Host;
+      /** True if the host was in the inventory already. */
+      readonly updated: boolean;
+      readonly runsSlipway?: true;
+      /** Set if the host is in use, and its Node's address has changed. */
+      readonly movedIn?: HostClaim;
+    }
   | { readonly refused: HostRefusal };
 
 /**
@@ -56,7 +64,10 @@ export async function addHost({
   // Behind a jump host, an ordered machine has an address in its cluster's own network, which a host elsewhere may have too.
   const isApart = (host: Host): boolean =>
     ordered !== undefined && (described.jumpHost ?? host.jumpHost) !== undefined && networkOf(host) !== ordered.cluster;
-  const entries = (await inventory.list()).filter(({ host }) => !isApart(host));
+  const near = (await inventory.list()).filter(({ host }) => !isApart(host));
+  // A router may have given this host the address that another had. The host key tells, below.
+  const named = near.find(({ host }) => host.name === described.name)?.host;
+  const entries = near.filter(({ host }) => named === undefined || host === named || host.address !== described.address);
   const first = matchHost(described, entries);
   if ('refused' in first) return first;
   const { address, port } = first.host;
@@ -68,6 +79,8 @@ export async function addHost({
   const jump = jumpLogin && inventory.jumpHosts.through(jumpLogin);
   const presented = await readHostKey({ host: address, port, timeoutMs: keyTimeoutMs, jump }).catch(toRefusal);
   if ('refused' in presented) return presented;
+  const taken = presented.publicLine === named?.hostKey ? undefined : matchHost(described, near);
+  if (taken !== undefined && 'refused' in taken) return taken;
   const moved = first.known === undefined && described.name === undefined ? await findMoved(inventory, entries, presented) : undefined;
   const matched = moved === undefined ? first : matchHost({ ...described, name: moved.name }, entries);
   if ('refused' in matched) return matched;
@@ -86,7 +99,7 @@ export async function addHost({
     if (host.nodeAddress !== undefined && otherAddresses !== undefined) {
       return { failure: explainMissingAddress(host.nodeAddress, otherAddresses) };
     }
-    if (isMoved && known.claim !== undefined && nodeAddress !== undefined) {
+    if (known?.claim !== undefined && nodeAddress !== undefined && (isMoved || nodeAddress !== known.host.facts?.nodeAddress)) {
       await createRunOnHost(runner)(host, "setting the kubelet's address", moveNodeScript(nodeAddress), {
         signal,
         timeoutMs: moveTimeoutMs,
@@ -109,9 +122,14 @@ export async function addHost({
     );
   }
   const findings = [...judgeHost({ ...known, host, ...look, others: await inventory.list() }), ...ofTunnel];
+  const usedAt = known?.host.facts?.nodeAddress;
   return {
     host: await inventory.update(host.name, (before) => ({ ...before, findings, ...defined({ facts }) })),
     updated: known !== undefined,
+    ...defined({
+      runsSlipway: runsSlipway(facts),
+      movedIn: usedAt === undefined || usedAt === facts?.nodeAddress ? undefined : known?.claim,
+    }),
   };
 }
 

@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { defined } from '../../api/defined.ts';
-import { chooseHosts, type HostRequest } from '../../domain/hosts/choose-hosts.ts';
+import { chooseHosts, type HostRequest, describeLack } from '../../domain/hosts/choose-hosts.ts';
 import type { Host, HostEntry } from '../../domain/hosts/host.ts';
 import { hasSecondNetwork } from '../../domain/hosts/node-address.ts';
 import { namedCarriers } from '../../domain/network/cluster-network.ts';
@@ -11,11 +11,12 @@ import { AllocationError } from '../docker/errors.ts';
 import type { Addresses } from '../seams/addresses.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { claimLoadBalancer } from './claim-load-balancer.ts';
-import { HostNotClaimedError, NoHostError } from './errors.ts';
+import { HostNotClaimedError, NoHostError, PlannedHostError } from './errors.ts';
 import type { Inventory } from './inventory.ts';
 import { findOrderedEndpoint, orderLoadBalancer } from './order-load-balancer.ts';
 import { countRoom, withSpec, orderedPlace } from '../../domain/hosts/order.ts';
 import { requireHosts } from '../provisioner/order-hosts.ts';
+import { runsSlipway } from './own-host.ts';
 
 /** Claims hosts of the inventory, so that no two clusters share a host. IP addresses need no claims, because each host already has one. */
 export function createHostAddresses(deps: {
@@ -51,6 +52,7 @@ export function createHostAddresses(deps: {
           cluster,
           [...(await listOwn(cluster))].filter(([machine]) => requests.some((request) => request.machine === machine)),
         );
+        requirePlanned(cluster, left, await inventory.list());
         await requireHosts(inventory, cluster, requests);
         left = requests;
         continue;
@@ -139,12 +141,24 @@ export function createHostAddresses(deps: {
   };
 }
 
+/** @throws PlannedHostError if a host of the confirmed plan cannot be had, and is not one that this cluster has yet to free */
+function requirePlanned(cluster: ClusterIdentity, requests: readonly HostRequest[], entries: readonly HostEntry[]): void {
+  const own = entries.filter(({ claim }) => claim?.cluster.uid === cluster.uid).map(({ host }) => host.name);
+  const due = requests.filter(({ planned }) => planned !== undefined && !own.includes(planned));
+  const { without } = chooseHosts(
+    due.map((request) => ({ ...request, clusterUid: cluster.uid })),
+    entries,
+  );
+  if (without.length > 0) throw new PlannedHostError(cluster.name, describeLack(without));
+}
+
 function isWithin(cidr: string, address: string): boolean {
   return isIPv4(address) && networksOverlap(parseIpv4Network(cidr), parseIpv4Network(`${address}/32`));
 }
 
 export function placeOn({ address, port, user, hostKey, facts, pool, ordered, reinstalledAt }: Host): MachinePlace {
   return {
+    ...defined({ runsSlipway: runsSlipway(facts) }),
     ...defined({ address: facts?.nodeAddress, ordered: ordered && orderedPlace(pool, ordered), hostImage: facts?.image, reinstalledAt }),
     sshPort: port,
     ssh: { host: address, user, hostKey },

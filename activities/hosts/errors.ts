@@ -152,3 +152,11 @@ export class EndpointError extends FinalError {
 export class HostRuntimeError extends FinalError {
   override readonly name = 'HostRuntimeError';
 }
+
+export class PlannedHostError extends FinalError {
+  override readonly name = 'PlannedHostError';
+
+  constructor(cluster: string, why: string) {
+    super(`cluster ${cluster}: ${why}. No other host was taken. To let Slipway choose again: slipway resume cluster ${cluster} --retry`);
+  }
+}

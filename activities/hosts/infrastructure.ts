@@ -1,7 +1,7 @@
 import type { CommandRunner } from '../seams/command-runner.ts';
 import type { Infrastructure } from '../seams/provider.ts';
 import { createHostAddresses } from './addresses.ts';
-import { createHostEndpoint } from './endpoint.ts';
+import { createHostEndpoint, whyUnfit } from './endpoint.ts';
 import type { EngineImages } from './engine-images.ts';
 import { createHostImages } from './images.ts';
 import type { Inventory } from './inventory.ts';
@@ -39,7 +39,10 @@ export function createHostInfrastructure(deps: {
   };
   return {
     machines,
-    endpoint: createHostEndpoint({ ...createHostLoadBalancer(deps), remove: freeCarriers }, createVirtualAddress(deps)),
+    endpoint: {
+      ...createHostEndpoint({ ...createHostLoadBalancer(deps), remove: freeCarriers }, createVirtualAddress(deps)),
+      whyUnfit: (scope, signal) => whyUnfit(deps, scope, signal),
+    },
     addresses: createHostAddresses(deps),
     images: createHostImages(deps),
     async deleteCluster(cluster, signal) {

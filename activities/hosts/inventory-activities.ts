@@ -24,6 +24,7 @@ import { defined } from '../../api/defined.ts';
 import { hostTarget } from './host-target.ts';
 import { removeLoginScript } from '../../domain/hosts/own-login.ts';
 import { SshError } from '../ssh/errors.ts';
+import { admitHosts } from './firewall.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
 export function createInventoryActivities(deps: {
@@ -68,7 +69,9 @@ export function createInventoryActivities(deps: {
       const privateKey = readSealedText(box.unseal(key, 'host-key'));
       const jumpKey = sealedJumpKey && readSealedText(box.unseal(sealedJumpKey, 'host-key'));
       const added = await addHost({ inventory, described, privateKey, jumpKey, trustOnFirstUse, signal: cancellationSignal(), now });
-      return 'host' in added ? withoutCommands(added) : added;
+      if ('refused' in added) return added;
+      if (added.movedIn !== undefined) await admitHosts(deps, added.movedIn.cluster, cancellationSignal());
+      return withoutCommands(added);
     },
 
     /** @throws HostNotFoundError */

@@ -38,6 +38,7 @@ import { lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
 import { createHostFirewall } from './firewall.ts';
 import { installRuntimeScript } from '../../domain/hosts/runtime-scripts.ts';
 import type { Runtime } from '../../api/runtime.ts';
+import { runsSlipway } from './own-host.ts';
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
@@ -193,7 +194,7 @@ export function createHostMachines(
     },
     async setHostAside({ cluster, machine, hostFate }) {
       const host = (await findHostOf(inventory, cluster, machine))?.host;
-      if (host?.reinstall !== undefined && host.quarantined?.reinstall === undefined) {
+      if (host?.reinstall !== undefined && host.quarantined?.reinstall === undefined && !runsSlipway(host.facts)) {
         const why =
           hostFate === 'reinstall'
             ? ({ reinstall: 'running', reason: 'it is being installed anew' } as const)
@@ -222,6 +223,7 @@ async function observe(runner: CommandRunner, { host, claim }: HostEntry, signal
       address: facts?.nodeAddress ?? address,
       sshPort: port,
       ssh: { host: address, user, hostKey },
+      ...defined({ runsSlipway: runsSlipway(facts) }),
       ...(await lookAtState(runner, host, signal)),
     },
   ];

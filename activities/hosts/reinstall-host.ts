@@ -12,6 +12,7 @@ import { ReinstallError } from './errors.ts';
 import { replaceFirstHostKey } from './first-contact.ts';
 import type { Inventory } from './inventory.ts';
 import { endQuarantine, setQuarantine, type ForgetNode } from './quarantine.ts';
+import { runsSlipway } from './own-host.ts';
 
 const pollMs = 3_000;
 
@@ -23,6 +24,7 @@ async function findReinstall({ inventory, now }: Deps, name: string) {
   const { quarantined, reinstall } = host;
   if (claim !== undefined || quarantined?.reinstall !== 'running') return undefined;
   if (reinstall === undefined) throw new ReinstallError('its pool no longer has a reinstall program');
+  if (runsSlipway(host.facts)) throw new ReinstallError('Slipway itself runs on it');
   return {
     host,
     command: reinstall.command,

@@ -7,6 +7,7 @@ import { HostNotBackError, HostOutOfReachError, HostPowerError } from './errors.
 import type { Inventory } from './inventory.ts';
 import { isOff, runPower } from './power.ts';
 import { answers, createRunOnHost } from './run-on-host.ts';
+import { runsSlipway } from './own-host.ts';
 
 const timeoutMs = 5_000;
 /** Milliseconds that a physical machine may take to boot, including its firmware's checks. */
@@ -39,7 +40,8 @@ export async function restartHost(deps: Deps, { host, since, signal, keepsPower 
   const { runner, inventory, now } = deps;
   const isUp = await answers(runner, host, signal);
   if (!isUp && keepsPower !== true) {
-    if (host.power === undefined) throw new HostOutOfReachError(host.name);
+    // Nobody would switch Slipway's own host on again.
+    if (host.power === undefined || runsSlipway(host.facts)) throw new HostOutOfReachError(host.name);
     // Skips the power-off if an earlier attempt did it, because each retry would otherwise interrupt the host's boot.
     if ((host.switchedOffAt ?? 0) <= since) {
       await runPower(host, 'off', signal);

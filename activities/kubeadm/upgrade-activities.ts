@@ -61,7 +61,11 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
   const write = (task: MachineTask, path: string, content: string): Promise<void> =>
     bootstrapper.writeFile(sshTarget(task), { path, content, mode: '0600' }, cancellationSignal());
 
-  const run = async (task: UpgradeTask, part: UpgradePart, options: Pick<UpgradeRequest, 'addon' | 'node'> = {}): Promise<void> => {
+  const run = async (
+    task: UpgradeTask,
+    part: UpgradePart,
+    options: Pick<UpgradeRequest, 'addon' | 'node' | 'controlPlane'> = {},
+  ): Promise<void> => {
     const { machine, version, step, desired } = task;
     const phase = upgradePartNames[part];
     const { verbosity } = desired.controlPlane.bootstrap;
@@ -120,7 +124,10 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
       const { part, machine, desired } = task;
       const files = [...guardApiServer(desired.controlPlane).files, authenticationFile(desired.oidc, machine.version)];
       for (const { path, content } of part === 'node' && machine.role !== 'worker' ? files : []) await write(task, path, content);
-      await run(task, task.part, { node: nodeOptions(task.desired, task.machine) });
+      await run(task, part, {
+        node: nodeOptions(desired, machine),
+        ...(machine.role !== 'worker' && { controlPlane: { desired, machine } }),
+      });
     },
 
     /**

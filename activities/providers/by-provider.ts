@@ -43,6 +43,7 @@ export function byProvider<Name extends string>(
       setBackends: on(({ endpoint }, ...args) => endpoint.setBackends(...args)),
       listBackends: on(({ endpoint }, ...args) => endpoint.listBackends(...args)),
       remove: on(async ({ endpoint }, ...args) => endpoint.remove?.(...args)),
+      whyUnfit: on(async ({ endpoint }, ...args) => endpoint.whyUnfit?.(...args)),
       checkHosts: on(async ({ endpoint }, ...args) => endpoint.checkHosts?.(...args)),
     },
     addresses: {

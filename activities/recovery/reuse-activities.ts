@@ -7,9 +7,13 @@ import type { Services } from '../runtime/services.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { onHostQueue } from '../runtime/placement.ts';
+import type { Machine } from '../../domain/state/machine.ts';
+import { pauseControlPlaneScript, resumeControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.ts';
+import { SshUnreachableError } from '../ssh/errors.ts';
+import { untilAllEnded } from '../runtime/until-all-ended.ts';
 
 /** Activities with which a recovery uses a Machine again. */
-export function createReuseActivities({ bootstrapper, maintenance }: Services) {
+export function createReuseActivities({ bootstrapper, maintenance, runner }: Services) {
   return onHostQueue({
     async resetForReuse(task: MachineTask & CommandTask & Pick<Reuse, 'isNewNode'>): Promise<{ readonly hasSoftware: boolean }> {
       const { machine, generation: step, isNewNode } = task;
@@ -28,6 +32,24 @@ export function createReuseActivities({ bootstrapper, maintenance }: Services) {
       await maintenance.markNotReady(access, task.machine.name, signal);
       const pods = await maintenance.listPods(access, task.machine.name, signal);
       for (const pod of pods.filter(({ mirror }) => mirror)) await maintenance.deletePod(access, pod, 0, signal);
+    },
+
+    /** Pauses or resumes the control planes on those hosts that answer. */
+    async pauseControlPlanes(
+      task: Pick<MachineTask, 'cluster'> & { readonly machines: readonly Machine[]; readonly isPaused: boolean },
+    ): Promise<void> {
+      const { cluster, machines, isPaused } = task;
+      const [script, what] = isPaused
+        ? [pauseControlPlaneScript, 'stopping its control plane']
+        : [resumeControlPlaneScript, 'starting its kubelet'];
+      const change = async (machine: Machine): Promise<void> => {
+        const target = sshTarget({ cluster, machine });
+        const result = await runner
+          .run(target, script, { signal: cancellationSignal(), timeoutMs: 30_000 })
+          .catch((error: unknown) => (error instanceof SshUnreachableError ? undefined : Promise.reject(error)));
+        if (result !== undefined && result.exitCode !== 0) throw new CommandFailedError({ target, what, result, next: '' });
+      };
+      await untilAllEnded(machines.map(change));
     },
 
     async removeFormerData(task: MachineTask): Promise<void> {

@@ -18,17 +18,20 @@ import { sshTarget } from '../ssh/ssh-target.ts';
 import { createObserver } from '../watch/observer.ts';
 import { countFreeHosts } from '../watch/plan-activities.ts';
 import { toCluster, withRoutes } from '../runtime/placement.ts';
+import type { NewAddresses } from '../../domain/recovery/moved-hosts.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
 
 /** Timeout for the API's first answer. A cluster that needs a recovery often gives none. */
 const apiPatienceMs = 3000;
 
-type SurveyRequest = ClusterScope & {
-  /** The specification that the recovery would restore. */
-  readonly desired: DesiredCluster;
-  readonly hosts: HostRequests;
-  /** Number of control planes that must answer for the volumes to be read. Undefined: they are not read. */
-  readonly quorum?: number;
-};
+type SurveyRequest = ClusterScope &
+  Pick<NewAddresses, 'endpoint'> & {
+    /** The specification that the recovery would restore. */
+    readonly desired: DesiredCluster;
+    readonly hosts: HostRequests;
+    /** Number of control planes that must answer for the volumes to be read. Undefined: they are not read. */
+    readonly quorum?: number;
+  };
 
 export function createSurveyActivities({ provider, bootstrapper, workload, now }: Services) {
   const hasOtherKey = (cluster: ClusterIdentity, found: ObservedMachine): Promise<boolean> =>
@@ -40,7 +43,14 @@ export function createSurveyActivities({ provider, bootstrapper, workload, now }
         (error: unknown) => error instanceof HostKeyChangedError,
       );
 
-  const lookAtEndpoint = async (scope: ClusterScope): Promise<Pick<RecoverySurvey, 'lacksEndpoint' | 'isEndpointDown'>> => {
+  const lookAtEndpoint = async (scope: SurveyRequest): Promise<Pick<RecoverySurvey, 'lacksEndpoint' | 'isEndpointDown'>> => {
+    const { cluster, allocation, endpoint: { host = allocation.loadBalancerAddress } = {} } = scope;
+    const unfit = await provider.endpoint.whyUnfit?.(
+      { cluster, allocation: { ...allocation, loadBalancerAddress: host } },
+      cancellationSignal(),
+    );
+    if (unfit !== undefined)
+      return { lacksEndpoint: `${unfit}. Name an unused address of the hosts' network: --control-plane-endpoint ADDRESS` };
     try {
       return (await provider.endpoint.listBackends(scope, cancellationSignal())).length === 0 ? { isEndpointDown: true } : {};
     } catch (error) {
@@ -79,6 +89,8 @@ export function createSurveyActivities({ provider, bootstrapper, workload, now }
       ]);
       return {
         answering: running.map((each) => ({ name: each.machine, ...sshReach(each) })),
+        ...withoutEmpty({ addresses: Object.fromEntries(found.flatMap((each) => (each.ssh ? [[each.machine, each.address]] : []))) }),
+        ...defined({ endpoint: request.endpoint }),
         withOtherKey: otherKeys.flat(),
         freeHosts,
         ...endpoint,

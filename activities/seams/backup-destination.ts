@@ -13,6 +13,8 @@ export type ObjectLocation = { readonly kind: 'file'; readonly path: string } | 
 export interface BackupDestination {
   /** Address for messages, "/srv/backups" or "s3://bucket/prefix". Contains no secret. */
   readonly location: string;
+  /** Returns true if the backups are on a disk of this computer. */
+  isLocal?(): Promise<boolean>;
   /**
    * Stores an object, which becomes visible only when it is complete. Returns false if the key exists: the stored
    * object stays, and `body` is closed, possibly unread.

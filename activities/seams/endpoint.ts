@@ -26,6 +26,8 @@ export interface Endpoint {
   listBackends(scope: ClusterScope, signal: AbortSignal): Promise<readonly BackendState[]>;
   /** Stops an endpoint that the cluster has left, and frees its hosts. Only for providers whose endpoints can change. */
   remove?(scope: ClusterScope, signal: AbortSignal): Promise<void>;
+  /** Returns why a host that answers cannot hold the endpoint's address. Only for providers whose hosts can change their network. */
+  whyUnfit?(scope: ClusterScope, signal: AbortSignal): Promise<string | undefined>;
   /** Only for providers that can repair or replace a failed host of the endpoint. Returns undefined if none has failed. */
   checkHosts?(scope: ClusterScope, signal: AbortSignal): Promise<EndpointNeed | undefined>;
 }

@@ -39,6 +39,7 @@ export type ObservedMachine = MachineFacts & {
   readonly state: 'running' | 'stopped' | 'absent';
   /** Why the provider could not tell whether the machine runs. It then counts as running. */
   readonly unknown?: string;
+  readonly runsSlipway?: true;
 };
 
 /**

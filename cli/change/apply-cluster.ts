@@ -28,9 +28,10 @@ import { withTemporal } from '../with-temporal.ts';
 import { followAnswer, followOthers } from './carry-out.ts';
 import { requestPlan, agreeToLose } from './change-after-plan.ts';
 import { heedOtherFleets } from '../fleet/other-fleets.ts';
+import { listPlannedHosts } from '../../domain/plan/planned-hosts.ts';
 
 /** Safety fields of an apply request: the revision and plan that the user saw, and whether --force was given. */
-type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan' | 'mayLose'>;
+type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan' | 'mayLose' | 'hosts'>;
 
 /** The cluster workflow's answer to an apply; undefined if the user declined the plan. */
 export type Applied = CommandAccepted | undefined;
@@ -127,8 +128,8 @@ export async function createCluster(desired: DesiredCluster, flags: CreateFlags)
 }
 
 /** Returns the revision and plan that the user confirmed, so that the cluster workflow refuses the apply if either has changed. */
-function agreedTo({ revision, order }: ClusterPlan): ChangeRequest {
-  return defined({ seenRevision: revision, plan: order });
+function agreedTo({ revision, order, steps }: ClusterPlan): ChangeRequest {
+  return defined({ seenRevision: revision, plan: order, hosts: listPlannedHosts(steps) });
 }
 
 async function carryOut(

@@ -12,6 +12,7 @@ import type { FollowFlags, DataLossFlags } from '../flags.ts';
 import { renderPlan, renderPlanNotes, type ShownPlanFlags } from '../render/plan.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { carryOut } from './carry-out.ts';
+import { listPlannedHosts } from '../../domain/plan/planned-hosts.ts';
 
 export type ChangeFlags = FollowFlags & ShownPlanFlags & { readonly cluster?: string; readonly dryRun?: true; readonly yes?: true };
 
@@ -45,7 +46,11 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
   const { question = `Remove Machines of cluster ${cluster}?`, harm = 'removes Machines' } = asks ?? {};
   const agreed = (!removes && asks === undefined) || (await confirmOrRefuse({ yes: flags.yes, question, what: `${what} ${harm}` }));
   if (!agreed) return writeStory(`cluster ${cluster} was not changed`);
-  const seen = defined({ seenRevision: plan.revision, plan: holdsToPlan === true ? plan.order : undefined });
+  const seen = defined({
+    seenRevision: plan.revision,
+    hosts: listPlannedHosts(plan.steps),
+    plan: holdsToPlan === true ? plan.order : undefined,
+  });
   await carryOut(session, { cluster, command, request: { ...request, ...seen, ...agreement } }, flags);
 }
 

@@ -13,6 +13,7 @@ export function register(command: Command): void {
     .description(
       'Restores a cluster from a backup, in place: the control planes that answer get the snapshot, and endpoint and keys stay.\n' +
         'Use it after a lost quorum, corrupted data or a mistake. Everything written after the backup is lost; the command lists that and asks.\n' +
+        'After `host add` has given control planes new addresses, it moves the cluster there, and loses nothing.\n' +
         'If Temporal and the store have lost the cluster too, the backup and --key are enough.\n' +
         "With --from, creates a new cluster from another cluster's backup, with new Machines.",
     )
@@ -32,12 +33,12 @@ export function register(command: Command): void {
     )
     .option(
       '--control-plane-endpoint <host[:port]>',
-      "with --from, on hosts: the new cluster's endpoint, if the old cluster's manifest names one",
+      'on hosts, if the manifest names an endpoint: the new one, for hosts in another network or with --from',
       newEndpointArgument,
     )
     .option(
       '--load-balancer-host <name>',
-      'with --control-plane-endpoint: a free host that holds it, if the old cluster has loadBalancer.hosts (can be repeated)',
+      'with --from and --control-plane-endpoint: a free host that holds it, if the old cluster has loadBalancer.hosts (can be repeated)',
       collectArgument,
     )
     .option('--key <file>', 'import the backup key from this file (written by slipway backup key export), if this installation lacks it')
@@ -58,8 +59,8 @@ function run(name: string, given: Flags): Promise<void> {
   const { from, controlPlaneEndpoint, loadBalancerHost, ...flags } = given;
   if (controlPlaneEndpoint === undefined) refuseFlags(given, ['loadBalancerHost'], 'needs --control-plane-endpoint');
   if (from === undefined) {
-    refuseFlags(given, ['allowClone', 'controlPlaneEndpoint'], 'needs --from, which creates a new cluster');
-    return recoverCluster(name, flags);
+    refuseFlags(given, ['allowClone', 'loadBalancerHost'], 'needs --from, which creates a new cluster');
+    return recoverCluster(name, { ...flags, ...defined({ endpoint: controlPlaneEndpoint }) });
   }
   const loadBalancerHosts = loadBalancerHost && [...new Set(loadBalancerHost)];
   const endpoint = controlPlaneEndpoint && { ...controlPlaneEndpoint, ...defined({ loadBalancerHosts }) };

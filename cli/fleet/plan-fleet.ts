@@ -8,7 +8,7 @@ import { sealSecrets } from '../../client/change/seal-secrets.ts';
 import { explainRefusedPlan } from '../../client/temporal/cluster-failures.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
-import { hashOfPlans, type MemberPlan } from '../../domain/fleet/fleet-plan.ts';
+import { hashOfPlans, type MemberPlan, listNamedHosts } from '../../domain/fleet/fleet-plan.ts';
 import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { PlanFlags } from '../change/show-plan.ts';
 import { exitCodeOf } from '../exit-codes.ts';
@@ -18,6 +18,7 @@ import { renderPlanNotes } from '../render/plan.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { heedOtherFleets } from './other-fleets.ts';
+import { listComingHosts } from '../../client/hosts/plan-inventory.ts';
 
 export type FleetManifests = { readonly fleet: DesiredFleet; readonly manifests: readonly ParsedManifest[] };
 
@@ -45,11 +46,17 @@ export async function planFleet(
 ): Promise<FleetPlan> {
   const sealed = await Promise.all(manifests.map(({ cluster }) => sealSecrets(session, cluster)));
   const fetchId = randomUUID();
-  const members = await inParts(sealed, (part) =>
+  const members = await inParts<MemberPlan>(sealed, (part, before) =>
     runWorkflow(session, {
       type: 'planClusters',
       idPrefix: `${fleetWorkflowId(fleet.name)}/plan`,
-      input: { manifests: part, fetchId, ...defined({ force }) },
+      input: {
+        manifests: part,
+        fetchId,
+        comingHosts: manifests.flatMap(listComingHosts),
+        takenHosts: listNamedHosts(before),
+        ...defined({ force }),
+      },
       timeoutMs: requestTimeoutMs,
       where: `fleet ${fleet.name}`,
       unchanged: 'no cluster was changed',
@@ -74,20 +81,20 @@ export async function planFleet(
 /** Sends specifications in parts that each fit into a payload, one part after the other. */
 export async function inParts<Answer>(
   clusters: readonly DesiredCluster[],
-  send: (part: readonly DesiredCluster[]) => Promise<readonly Answer[]>,
+  send: (part: readonly DesiredCluster[], before: readonly Answer[]) => Promise<readonly Answer[]>,
 ): Promise<readonly Answer[]> {
   const answers: Answer[] = [];
   let [part, bytes]: [DesiredCluster[], number] = [[], 0];
   for (const cluster of clusters) {
     const { length } = JSON.stringify(cluster);
     if (part.length === clustersAtOnce || (part.length > 0 && bytes + length > LIMITS.clusterBytes)) {
-      answers.push(...(await send(part)));
+      answers.push(...(await send(part, answers)));
       [part, bytes] = [[], 0];
     }
     part.push(cluster);
     bytes += length;
   }
-  return part.length === 0 ? answers : [...answers, ...(await send(part))];
+  return part.length === 0 ? answers : [...answers, ...(await send(part, answers))];
 }
 
 /** Prints what the apply of a fleet would do. The exit code says whether there are changes. */

@@ -1,4 +1,4 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
@@ -11,6 +11,9 @@ import { passphrasePrompt } from './passphrase-prompt.ts';
 export type PrivateKey =
   | { readonly key: string; /** Warning about file permissions, as ssh prints it. */ readonly warning?: string }
   | { readonly problem: string; readonly next: string };
+
+const noCertificates = "Slipway's worker uses no SSH certificates";
+const withOwnSsh = 'leave out --key-file (for host import, give --own-login): your ssh then installs a login for Slipway';
 
 /**
  * Reads the private key for logging in to a host, and asks for its passphrase if it has one. Messages never quote the key.
@@ -25,9 +28,12 @@ export async function readPrivateKey(written: string): Promise<PrivateKey> {
     const { mode, uid } = await stat(path);
     const decoded = await decodeManifest(createReadStream(path), path);
     const file = normalizePrivateKey('text' in decoded ? decoded.text : '');
+    if (/^\S+-cert-v01@openssh\.com /.test(file)) return { problem: `${path} is a certificate, and ${noCertificates}`, next: withOwnSsh };
     const wrong = checkPrivateKey(file);
     if (wrong !== undefined) return { problem: `${path} ${wrong.message}`, next: wrong.expected };
     const key = await unlockKey(file, path, passphrasePrompt());
+    if (existsSync(`${path}-cert.pub`))
+      return { key, warning: `${noCertificates}. If the host accepts ${path} only with its certificate, ${withOwnSsh}` };
     if (uid !== process.getuid?.() || (mode & 0o077) === 0) return { key };
     return {
       key,

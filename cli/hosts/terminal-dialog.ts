@@ -1,6 +1,5 @@
 import type { HostDialog } from '../../client/hosts/host-dialog.ts';
 import { isQuarantined } from '../../domain/hosts/host-state.ts';
-import type { Host } from '../../domain/hosts/host.ts';
 import type { HostRefusal } from '../../domain/hosts/match-host.ts';
 import { describeHostAddress, renderFindings } from '../render/hosts.ts';
 import { renderNext } from '../render/next.ts';
@@ -8,6 +7,7 @@ import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory, writeSuccess } from '../terminal.ts';
 import { passphrasePrompt } from './passphrase-prompt.ts';
 import { writePlaced } from './read-hosts.ts';
+import type { AddedHost } from '../../activities/hosts/add-host.ts';
 
 /** Asks for passphrases on the terminal, and prints one line for each host. */
 export function terminalDialog(): HostDialog {
@@ -31,7 +31,7 @@ function tellRefused({ kind, what, next }: HostRefusal, place: string): void {
  * @returns whether the host can become a Machine
  */
 export function tellAdded(
-  { host, updated }: { readonly host: Host; readonly updated: boolean },
+  { host, updated, runsSlipway, movedIn }: Exclude<AddedHost, { refused: unknown }>,
   { whole }: { readonly whole: boolean },
 ): boolean {
   const colors = colorsFor(process.stderr);
@@ -44,6 +44,15 @@ export function tellAdded(
     // Always shows a refused tunnel, because it would otherwise appear only as an API server that does not answer.
     const shown = findings.filter(({ check }) => whole || check === 'tunnel');
     if (shown.length > 0) writeStory(renderFindings(shown, colors));
+    if (runsSlipway)
+      writeStory(
+        `Slipway itself runs on host ${name}, and changes it last. It needs \`slipway up --service\` to go on after a reboot, and SLIPWAY_BACKUPS on another computer.`,
+      );
+    if (movedIn?.made?.role === 'control-plane') {
+      writeStory(
+        renderNext([`slipway recover cluster/${movedIn.cluster.name}   (once all its hosts have their new addresses; it loses no data)`]),
+      );
+    }
     return true;
   }
   writeProblem(`${colors.yellow('!')} ${done}, but in quarantine: it gets no Machine until its check passes`);

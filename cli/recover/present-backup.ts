@@ -10,6 +10,8 @@ import type { RecoveryBackupInput, RecoveryBackupResult } from '../../workflows/
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { waitForBackup } from '../backup/create-backup.ts';
 import { writeStory, writeWarning } from '../terminal.ts';
+import { pauseMinutes } from '../../domain/kubeadm/stop-control-plane.ts';
+import { ConflictError } from '../../client/errors.ts';
 
 type Target = { readonly state: ClusterState; readonly timeoutMs: number | undefined };
 
@@ -35,6 +37,23 @@ export async function backUpPresent(
   writeStory(`to take this recovery back: slipway recover cluster/${backup.cluster.name} --backup ${backup.id}`);
 }
 
+/** Stops the control planes, and returns the ID of a backup with all their writes. @throws ConflictError if there is none */
+export async function backUpPaused(session: TemporalSession, target: Target): Promise<string> {
+  writeStory(`stopping the control planes for a backup; if this command is interrupted, they start again after ${pauseMinutes} minutes`);
+  const { backup } = await take(session, target, 'paused');
+  if (backup !== undefined) return backup.id;
+  const { name } = target.state.identity;
+  throw new ConflictError({
+    what: 'the move needs a backup of the present state',
+    where: `cluster ${name}`,
+    unchanged: 'the control planes were started again',
+    next: [
+      'mend the cause, and run the command again',
+      `slipway recover cluster/${name} --backup ID   (loses the writes since that backup)`,
+    ],
+  });
+}
+
 async function take(session: TemporalSession, { state, timeoutMs }: Target, of: RecoveryBackupInput['of']): Promise<RecoveryBackupResult> {
   const { name: cluster, uid } = state.identity;
   const id = makeBackupId({ at: Date.now(), random: randomUUID() });
@@ -43,6 +62,7 @@ async function take(session: TemporalSession, { state, timeoutMs }: Target, of: 
     backUpForRecovery(session, workflowId, { cluster, uid, id, of, ...currentCaller() }),
   );
   if (result.problem !== undefined) writeWarning(`the present state cannot be backed up: ${result.problem}`);
-  if (result.backup !== undefined) for (const text of [...survivorWarnings(result.backup), ...(result.skipped ?? [])]) writeWarning(text);
+  const lacks = result.backup && (of !== 'paused' || result.backup.survivor?.withoutLog) ? survivorWarnings(result.backup) : [];
+  for (const text of [...lacks, ...(result.skipped ?? [])]) writeWarning(text);
   return result;
 }

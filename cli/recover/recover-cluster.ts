@@ -10,7 +10,7 @@ import { lossesOfLost } from '../../domain/recovery/accept-recovery.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
 import type { RecoverySurvey } from '../../domain/recovery/decide-recovery.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { joinedControlPlanes } from '../../domain/state/machine.ts';
+import { joinedControlPlanes, controlPlanesOf } from '../../domain/state/machine.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { readKeyFile, sealKey } from '../backup/key-file.ts';
@@ -23,10 +23,23 @@ import { renderPlanNotes, warning } from '../render/plan.ts';
 import { colorsFor, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { adviseAdoption } from './advise-adoption.ts';
-import { backUpPresent, backUpSurvivor } from './present-backup.ts';
+import { backUpPresent, backUpSurvivor, backUpPaused } from './present-backup.ts';
+import type { EndpointChoice } from '../../domain/recovery/decide-endpoint.ts';
+import type { Caller } from '../../domain/commands/command.ts';
+import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
+import { askInventory } from '../../client/hosts/ask-inventory.ts';
+import { hasMoved } from '../../domain/recovery/moved-hosts.ts';
+import { pauseMinutes } from '../../domain/kubeadm/stop-control-plane.ts';
+import type { SurveyInput } from '../../workflows/cluster/survey-recovery.ts';
 
 export type RecoverFlags = FollowFlags &
-  PlanOutputFlags & { readonly backup?: string; readonly key?: string; readonly yes?: true; readonly reason?: string };
+  PlanOutputFlags & {
+    readonly backup?: string;
+    readonly key?: string;
+    readonly yes?: true;
+    readonly reason?: string;
+    readonly endpoint?: EndpointChoice;
+  };
 
 /** Milliseconds for checking a backup. It is long, because a large snapshot must be read completely. */
 export const CHECK_TIMEOUT_MS = 3_600_000;
@@ -85,17 +98,60 @@ async function beginManaged(
   flags: RecoverFlags,
 ): Promise<string | undefined> {
   const { name, state } = wanted;
+  if (backupIdOf(flags) === undefined && (await isMoving(session, state, flags))) return beginMove(session, wanted, flags);
   const target = { state, timeoutMs: flags.timeout };
   const survivor = backupIdOf(flags) === undefined ? await backUpSurvivor(session, target) : undefined;
   const backup = await checkBackup(session, wanted, flags);
-  const found = await survey(session, state, backup);
+  const found = await survey(session, state, backup, flags);
   tellOfBackup(backup, decide(state, { backup, survey: found }), flags);
   if (!(await confirm(name, backup, flags))) return undefined;
   await backUpPresent(session, target, { survivor, restoring: backup.id });
-  const request = { backup: restorable(backup), survey: found, seenRevision: state.revision, ...currentCaller() };
-  const { operationId, message } = await sendCommand(session, { cluster: name, command: 'recover', request });
+  return sendRecovery(session, state, { backup: restorable(backup), survey: found });
+}
+
+async function sendRecovery(
+  session: TemporalSession,
+  state: ClusterState,
+  what: Omit<RecoverRequest, keyof Caller>,
+): Promise<string | undefined> {
+  const request = { ...what, seenRevision: state.revision, ...currentCaller() };
+  const { operationId, message } = await sendCommand(session, { cluster: state.identity.name, command: 'recover', request });
   writeStory(message);
   return operationId;
+}
+
+/** Returns true if the endpoint or a control plane gets another address, and the cluster's present data can be backed up. */
+async function isMoving(session: TemporalSession, state: ClusterState, { endpoint }: RecoverFlags): Promise<boolean> {
+  if (state.allocation?.apiServerHost === undefined || findBackupRefusal(state) !== undefined) return false;
+  const own = (await askInventory(session, 'listHosts', {})).filter(({ claim }) => claim?.cluster.uid === state.identity.uid);
+  const addresses = Object.fromEntries(own.flatMap(({ host, claim }) => (host.facts ? [[claim?.machine, host.facts.nodeAddress]] : [])));
+  return endpoint !== undefined || controlPlanesOf(state.machines).some((machine) => hasMoved({ addresses }, machine));
+}
+
+/** Like `beginManaged`, but from a backup that is taken once the user has agreed and no API server takes writes. */
+async function beginMove(
+  session: TemporalSession,
+  wanted: Wanted & { readonly state: ClusterState },
+  flags: RecoverFlags,
+): Promise<string | undefined> {
+  const { name, state } = wanted;
+  const { identity: cluster, desired, machines } = state;
+  const [kubernetesVersion = desired.controlPlane.version] = joinedControlPlanes(machines).map(({ version }) => version);
+  const present = { id: 'ID', cluster, createdAt: Date.now(), desired, kubernetesVersion };
+  const found = { survey: await survey(session, state, present, flags), isComplete: true } as const;
+  writeStory(renderPlanNotes(decide(state, { backup: present, ...found }).map(warning), colorsFor(process.stderr), flags));
+  const question = { yes: flags.yes, question: `Move cluster ${name}?`, what: `moving cluster ${name} stops its API` };
+  if (!(await confirmOrRefuse(question))) return undefined;
+  const deadline = Date.now() + (pauseMinutes - 2) * 60_000;
+  const id = await backUpPaused(session, { state, timeoutMs: flags.timeout });
+  const backup = await checkBackup(session, wanted, { ...flags, backup: id });
+  if (Date.now() < deadline) return sendRecovery(session, state, { backup: restorable(backup), ...found });
+  throw new ConflictError({
+    what: `backup ${id} took so long that the control planes may take writes again`,
+    where: `cluster ${name}`,
+    unchanged: 'the cluster was not moved',
+    next: [`the same command with --backup ${id}   (loses those writes)`],
+  });
 }
 
 /** Like `beginManaged`, for a cluster that has no workflow in this installation. */
@@ -108,7 +164,14 @@ async function beginLost(session: TemporalSession, wanted: Wanted, flags: Recove
   if (!(await confirm(name, backup, flags))) return undefined;
   const { operationId } = await runWorkflow(session, {
     type: workflowTypes.recoverLost,
-    input: { name, uid: backup.cluster.uid, backup: restorable(backup), changes, ...currentCaller() },
+    input: {
+      name,
+      uid: backup.cluster.uid,
+      backup: restorable(backup),
+      changes,
+      ...defined({ endpoint: flags.endpoint }),
+      ...currentCaller(),
+    },
     ...requestOptions(name, 'recover'),
     unchanged: backup.pools === undefined ? 'no machine was touched' : 'no machine was made',
     next: ['run the same command again: it continues where it was interrupted'],
@@ -152,16 +215,17 @@ export function adviseNewCluster(backupId: string, error: unknown): unknown {
 function survey(
   session: TemporalSession,
   { identity, allocation, machines }: ClusterState,
-  backup: CheckedBackup,
+  backup: SurveyInput['backup'],
+  { endpoint }: RecoverFlags,
 ): Promise<RecoverySurvey> {
   return runWorkflow(session, {
     type: 'surveyRecovery',
-    input: { identity, ...defined({ allocation }), backup, members: joinedControlPlanes(machines).length },
+    input: { identity, ...defined({ allocation, endpoint }), backup, members: joinedControlPlanes(machines).length },
     ...requestOptions(identity.name, 'survey'),
   });
 }
 
-function decide(state: ClusterState, request: Pick<RecoverRequest, 'backup' | 'survey'>): readonly string[] {
+function decide(state: ClusterState, request: Omit<RecoverRequest, keyof Caller>): readonly string[] {
   const decision = recover(state, { ...request, actor: currentActor() }, Date.now());
   if (decision.action === 'accept') return decision.reasons;
   const { name } = state.identity;

@@ -17,7 +17,7 @@ import { stateOfLostCluster, type FoundMachine, type LostCluster } from '../reco
 /** A Node of the running cluster. `place` is where Slipway can log in to it; undefined if it knows no such host or has no key. */
 export type RunningNode = NamedNode & {
   readonly version: string;
-  readonly place?: Pick<Machine, 'uid' | 'address' | 'sshPort' | 'ssh' | 'ordered' | 'failureDomain'>;
+  readonly place?: Pick<Machine, 'uid' | 'address' | 'sshPort' | 'ssh' | 'ordered' | 'failureDomain' | 'runsSlipway'>;
 };
 
 type Question = {
@@ -142,7 +142,7 @@ function machineOf(
     phaseSince: createdAt,
   };
   // A removal that the backup caught may have been taken back since.
-  const { deletion: _deletion, drained: _drained, ...staying } = withoutReturn(base);
+  const { deletion: _deletion, drained: _drained, runsSlipway: _before, ...staying } = withoutReturn(base);
   const machine: Machine = {
     ...staying,
     ...place,

@@ -22,6 +22,8 @@ export type BackupFacts = RecoveryOutlook & {
   /** IDs of backups that `verify` found damaged, newest first. */
   readonly damaged?: readonly string[];
   readonly problem?: string;
+  /** Name of the Machine on whose host the backups lie, if Slipway runs there. */
+  readonly onlyOn?: string;
   readonly schedule?: Pick<BackupSchedule, 'cron' | 'timeZone' | 'drillEveryMs'> & {
     readonly maxAgeMs: number;
     readonly paused: boolean;
@@ -85,6 +87,13 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
   if (drill?.last.action === 'fail') {
     const message = `${describeDrills(drill)}; to repeat it, run: slipway backup drill ${cluster}`;
     return condition(type, 'False', { reason: 'DrillFailed', message, since: drill.last.at });
+  }
+  if (facts.onlyOn !== undefined) {
+    const message = `the only backups lie on the host of Machine ${facts.onlyOn}, and would be lost with it: set SLIPWAY_BACKUPS to a network share or S3`;
+    return condition(type, 'False', {
+      reason: 'OnOwnHost',
+      message: keyProblem === undefined ? message : `${message}; ${keyProblem.message}`,
+    });
   }
   if (keyProblem !== undefined) return condition(type, 'False', { ...keyProblem, message: keyProblem.message + drilled });
   if (schedule?.paused === true) {

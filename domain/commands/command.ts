@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { type Owner, describeOwner, ownersIn } from '../state/owner.ts';
 import type { RolloutControl, RolloutRequest } from '../state/rollout-control.ts';
+import type { PlannedHosts } from '../state/operation.ts';
 
 /** Fields of every command: who sends it, why, and which revision of the cluster the user saw. */
 export type Caller = {
@@ -15,6 +16,8 @@ export type Caller = {
    * chart begin with their kind.
    */
   readonly mayLose?: readonly string[];
+  /** The hosts that the user has seen in the plan. */
+  readonly hosts?: PlannedHosts;
   /** Why the command's operation need not wait for a maintenance window (--outside-window). */
   readonly outsideWindow?: string;
 };

@@ -23,6 +23,7 @@ import { scale } from './scale.ts';
 import { schedule } from './schedule.ts';
 import { undo } from './undo.ts';
 import { adopt, refuseMovedOn } from './adopt.ts';
+import { keepToHosts } from '../plan/planned-hosts.ts';
 
 /** All commands that change a cluster. The keys are the names of the cluster workflow's updates. */
 const table = {
@@ -80,7 +81,9 @@ export function decide<Name extends CommandName>(
       : refuseMovedOn(state.identity.name, state.movedOn);
   }
   const decision = commands[name](state, request, now);
-  return decision.action === 'accept' ? allowOutsideWindow(allowDataLoss(decision, request, now), request, now) : decision;
+  return decision.action === 'accept'
+    ? allowOutsideWindow(allowDataLoss(keepToHosts(decision, request), request, now), request, now)
+    : decision;
 }
 
 export const commandNames: readonly CommandName[] = Object.keys(table).filter(isCommand);

@@ -12,7 +12,8 @@ export function continueOperation(
   decision: OperationDecision,
   skipped: readonly SkippedPhase[] = [],
 ): ClusterState {
-  const { evidence, plan, ...rest } = operation;
+  // The planned hosts may be why the operation has stopped.
+  const { evidence, plan, hosts: _planned, ...rest } = operation;
   // If the operation stopped because its plan had changed, the user accepts the new plan by resuming it.
   const agreed = plan === undefined || evidence?.error === planChangedError ? {} : { plan };
   // If a failed create was being rolled back, the rollback resumes, because the store has already marked the cluster as deleted.

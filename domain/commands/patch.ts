@@ -2,7 +2,7 @@ import { describeTime } from '../../api/backup-schedule.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasJoined, isStaying } from '../state/machine.ts';
+import { hasJoined, isStaying, ownHostLast } from '../state/machine.ts';
 import { automatic } from '../state/operation.ts';
 import { openPatch } from '../state/patch.ts';
 import { stepId } from '../steps/step-kinds.ts';
@@ -32,7 +32,7 @@ export function patch(state: ClusterState, request: PatchRequest, now: number): 
   }
   const unpatched = serving
     .filter(({ name }) => asked.includes(name))
-    .toSorted((a, b) => Number(a.role === 'control-plane') - Number(b.role === 'control-plane'))
+    .toSorted((a, b) => ownHostLast(a, b) || Number(a.role === 'control-plane') - Number(b.role === 'control-plane'))
     .map(({ name }) => name);
   const reasons = [`system updates of ${unpatched.length} ${unpatched.length === 1 ? 'host' : 'hosts'}`];
   const start = { verb: 'patch', scope: [], unpatched, ...operationFor(request, reasons, now) } as const;

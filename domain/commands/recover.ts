@@ -11,6 +11,8 @@ export type RecoverRequest = Caller & {
   /** The backup to restore, already checked. `cluster` identifies the cluster that was backed up. */
   readonly backup: Restorable & { readonly cluster: { readonly name: string; readonly uid: string } };
   readonly survey: RecoverySurvey;
+  /** True if the backup is taken after the control planes have stopped, so that it lacks no write. */
+  readonly isComplete?: true;
 };
 
 /**
@@ -43,7 +45,7 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
   if (decision.action === 'refuse') return refuse('Conflict', ...decision.reasons);
   const changes = compareDesired(state.desired, restoredSpecification(state.desired, backup));
   const reasons = [
-    lostWrites(backup),
+    request.isComplete ? 'the API stops, and comes back from a backup that is taken then: no write is lost' : lostWrites(backup),
     ...decision.reasons,
     ...changes.map((change) => `back to the backup: ${describeChange(change)}`),
     webhooksNote,

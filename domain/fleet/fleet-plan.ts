@@ -55,3 +55,7 @@ export function whyUnfinished({ cluster: { rollout }, operations }: Pick<Cluster
   if (left !== undefined) return `operation ${left.id} is ${left.phase}`;
   return rollout === null || rollout === 'RollingOut' ? undefined : `its rollout is held (${rollout})`;
 }
+
+export function listNamedHosts(members: readonly MemberPlan[]): readonly string[] {
+  return members.flatMap(({ plan }) => plan.steps.flatMap(({ host }) => host ?? []));
+}

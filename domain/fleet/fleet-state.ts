@@ -25,7 +25,7 @@ export type MemberProgress = {
 };
 
 /** A manifest that the fleet has to send to a cluster. */
-export type MemberChange = Pick<ApplyRequest, 'seenSpecification' | 'mayLose'> & {
+export type MemberChange = Pick<ApplyRequest, 'seenSpecification' | 'mayLose' | 'hosts'> & {
   /** The admitted specification, with references instead of secrets. */
   readonly desired: DesiredCluster;
   /** Hash of the manifest. An approval ends when it changes. */

@@ -10,6 +10,8 @@ export type HostRequest = {
   readonly machine: string;
   readonly requirements: HostRequirements;
   readonly failureDomain?: string;
+  /** The host that the confirmed plan names. No other suits. */
+  readonly planned?: string;
   /** Role that Slipway passes to the provisioner when it orders the host; undefined means worker. */
   readonly role?: MachineRole | 'load-balancer' | 'bastion';
   /** Hash of the required machine specification. A provisioner's host matches only if it was ordered with it; undefined: none does. */
@@ -105,9 +107,10 @@ export function whyUnavailable({ host, claim }: HostEntry): string | undefined {
 }
 
 function refuseRequest(
-  { requirements: { pool, hostSelector }, failureDomain, spec, role, clusterUid }: Omit<HostRequest, 'machine'>,
+  { requirements: { pool, hostSelector }, failureDomain, spec, role, clusterUid, planned }: Omit<HostRequest, 'machine'>,
   host: Host,
 ): string | undefined {
+  if (planned !== undefined && host.name !== planned) return 'not in the plan';
   if (pool !== undefined && host.pool !== pool) return 'in another pool';
   if (host.ordered !== undefined && host.ordered.spec !== spec) return 'made for other Machines';
   if (hostSelector !== undefined && !selects(hostSelector, host.labels)) return 'without the required labels';
@@ -122,6 +125,12 @@ function refuseRequest(
 /** Returns why no host suits a Machine, for example "of 6 hosts 4 are in use by cluster demo, 1 is cordoned, 1 is in another pool". */
 function explainLack(request: HostRequest, entries: readonly HostEntry[]): string {
   if (entries.length === 0) return 'the inventory has no host';
+  if (request.planned !== undefined) {
+    const entry = entries.find(({ host }) => host.name === request.planned);
+    const why =
+      entry === undefined ? 'no longer in the inventory' : (whyUnavailable(entry) ?? refuseRequest(request, entry.host) ?? 'taken');
+    return `the approved plan names host ${request.planned}, which is ${why}`;
+  }
   const counts = new Map<string, number>();
   for (const entry of entries) {
     const reason = refuseRequest(request, entry.host) ?? whyUnavailable(entry) ?? 'taken by another Machine of this cluster';

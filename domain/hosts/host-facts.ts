@@ -71,6 +71,9 @@ export type HostFacts = {
   readonly firewalld?: Firewalld;
   /** "enforcing", or "enforcing-after-boot" if SELinux is permissive only until the next boot; otherwise undefined. */
   readonly selinux?: string;
+  /** The error of each trial that has failed, by the trial's name. */
+  readonly failedTrials?: Readonly<Record<string, string>>;
+  readonly hasAppArmor?: true;
   /** Time on the host, in epoch milliseconds. */
   readonly clock: number;
 };
@@ -136,6 +139,8 @@ export function parseHostFacts(
     },
     missingTools: all('missing-tool'),
     firewall: text('firewall') === 'drops',
+    ...(text('trial') !== '' && { failedTrials: Object.fromEntries(all('trial').map(splitOnce)) }),
+    ...(text('apparmor') === 'yes' && { hasAppArmor: true }),
     ...(text('own-firewall') === 'yes' && { hasOwnFirewall: true }),
     clock,
   };

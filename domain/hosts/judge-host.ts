@@ -7,6 +7,7 @@ import { judgeAmongOthers, type Installation, type SeenHost } from './judge-amon
 import { hostTools } from './look-script.ts';
 import { explainMissingAddress } from './node-address.ts';
 import { findSystem, installByHand, packageManagers } from './system/linux.ts';
+import { judgeTrials, adviseModules } from './trials.ts';
 
 type Question = HostEntry & {
   readonly facts: HostFacts;
@@ -46,6 +47,8 @@ export function judgeHost({ host, claim, facts, installation, others }: Question
     ...judgeTools(facts, host),
     ...judgeSize(facts),
     ...judgeKernel(facts, isClaimed),
+    ...judgeTrials(facts),
+    ...judgeAppArmor(facts),
     ...(isClaimed ? [] : judgeLeftovers(facts, host)),
     ...judgePorts(facts, isClaimed),
     ...judgeNetwork(facts, host),
@@ -101,6 +104,16 @@ function* judgeSystem({ system, systemd, architecture, has32BitSystem, selinux, 
       "On the host: sudo setenforce 0 && sudo sed -i 's/^SELINUX=enforcing/SELINUX=permissive/' /etc/selinux/config",
     );
   }
+}
+
+/** From 26.04, Ubuntu's kernel gives such processes a stacked label, which containerd's profile does not know (containerd#12886). */
+function* judgeAppArmor({ system, hasAppArmor }: HostFacts): Iterable<HostFinding> {
+  if (hasAppArmor !== true || system.id !== 'ubuntu' || Number(system.version) < 26) return;
+  yield warn(
+    'system',
+    "containerd's AppArmor profile denies signals to the processes of kubectl exec and of exec probes there, so some of them crash",
+    'Give the Pods that suffer an appArmorProfile of their own, or set disable_apparmor = true in /etc/containerd/config.toml once the host runs a Machine.',
+  );
 }
 
 /** Reports the missing tools that Slipway will not install itself. */
@@ -185,7 +198,8 @@ function* judgeSize({ cpus, memoryMiB, diskMiB, diskSizeMiB, runMiB, swapMiB, cg
 }
 
 /** Slipway loads modules and enables forwarding itself, so this checks only whether that is possible and survives a restart. */
-function* judgeKernel({ kernel, cgroups, modules, forwarding }: HostFacts, isClaimed: boolean): Iterable<HostFinding> {
+function* judgeKernel(facts: HostFacts, isClaimed: boolean): Iterable<HostFinding> {
+  const { kernel, cgroups, modules, forwarding } = facts;
   const missing = controllers.filter((controller) => !cgroups.controllers.includes(controller));
   if (missing.length > 0) {
     yield fail(
@@ -198,11 +212,7 @@ function* judgeKernel({ kernel, cgroups, modules, forwarding }: HostFacts, isCla
   }
   const inState = (state: string): readonly string[] => Object.keys(modules).filter((name) => modules[name] === state);
   for (const name of inState('missing')) {
-    yield fail(
-      'kernel',
-      `its kernel, ${kernel}, has no module ${name}`,
-      `Install the kernel's other modules there (Ubuntu: linux-modules-extra-${kernel}; with dnf: kernel-modules-extra-${kernel}), or the distribution's usual kernel.`,
-    );
+    yield fail('kernel', `its kernel, ${kernel}, has no module ${name}`, adviseModules(facts));
   }
   for (const name of inState('unknown')) {
     yield warn(

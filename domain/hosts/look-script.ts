@@ -6,6 +6,7 @@ import { isUsrReadOnly } from './system/read-only-usr.ts';
 import { sayImage } from './system/ostree.ts';
 import { firewallFolder, findSshConnection } from './firewall-scripts.ts';
 import { clusterKeyPath } from '../kubeadm/paths.ts';
+import { trialsScript } from './trials.ts';
 
 /** Tools that Slipway does not install, because it needs them earlier: to check, prepare and clean a host. */
 export const hostTools = ['ip', 'ss', 'sysctl', 'pgrep', 'awk', 'bash', 'find', 'flock', 'xargs'];
@@ -22,7 +23,7 @@ const clusterFiles = [
 ].join(' ');
 
 /**
- * Prints facts about a host, one per line as "name=value". Changes nothing, but may load a kernel module. A missing tool is reported as a fact. The
+ * Prints facts about a host, one per line as "name=value". Leaves nothing behind, but may load kernel modules. A missing tool is reported as a fact. The
  * clock is printed last, so that its presence shows that the output is complete.
  */
 export const lookScript = `LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
@@ -71,8 +72,8 @@ else
 fi
 module overlay /sys/module/overlay
 module br_netfilter /proc/sys/net/bridge
-# A kernel with VXLAN built in may have no folder for it, so this makes a link in a network namespace that ends at once.
-if unshare --net ip link add trial type vxlan id 1 dstport 8472 2>/dev/null; then say module 'vxlan loaded'; else module vxlan /sys/module/vxlan; fi
+${trialsScript}
+[ ! -d /sys/kernel/security/apparmor ] || say apparmor yes
 say forwarding "$(cat /proc/sys/net/ipv4/ip_forward)"
 [ -w /proc/sys/net/ipv4/ip_forward ] || say forwarding-fixed yes
 grep -lsE '^[[:space:]]*-?net[./]ipv4[./]ip_forward[[:space:]]*=[[:space:]]*0' /etc/sysctl.d/*.conf | sed 's/^/forwarding-off-in=/'

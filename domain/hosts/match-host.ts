@@ -65,19 +65,14 @@ export function matchHost(
   }: Partial<Host> = before ?? {};
   const { failureDomain: _domain, power: _power, reinstall: _reinstall, ...lasting } = former;
   const jumpHost = described.isWhole === true || described.jumpHost !== undefined ? undefined : stored;
-  const isElsewhere = before?.address !== address || before.port !== port;
-  if (known?.claim !== undefined && (before?.user !== user || (isElsewhere && !mayMove(known)))) {
-    const isFixed = known.claim.made?.role === 'control-plane' || known.claim.machine === undefined;
-    const what = isFixed
-      ? 'these cannot be changed now, because other machines of the cluster use them to reach it'
-      : 'these cannot be changed now';
+  if (known?.claim !== undefined && before?.user !== user) {
     return refuse(
-      `host ${own} is in use by cluster ${known.claim.cluster.name}, which reaches it by ${before?.user} at ${before?.address} port ${before?.port}: ${what}`,
+      `host ${own} is in use by cluster ${known.claim.cluster.name}, which logs in as ${before?.user}: that cannot be changed now`,
       [howToFree(own, known.claim)],
     );
   }
   const nodeAddress = chooseNodeAddress(described, before, entries);
-  // A worker that moves to another SSH address may change its Node's address too.
+  // A host that moves to another SSH address may change its Node's address too.
   const refusal = known && before?.address === address ? refuseNewNodeAddress(known, nodeAddress) : undefined;
   if (refusal !== undefined) return refusal;
   // A host that a command adds inherits the pool's settings from another host of the pool.
@@ -119,11 +114,6 @@ export function howToFree(host: string, { cluster, machine, made }: HostClaim): 
   if (machine === undefined) return `It is free again when cluster ${cluster.name} is deleted`;
   const unless = made?.role === 'control-plane' ? ", unless its address is the cluster's endpoint" : '';
   return `Take it out of use first${unless}: slipway host drain ${host}`;
-}
-
-/** Returns whether the address of a host in use may change. Only a worker's may, because only SSH and its own kubelet use that address. */
-function mayMove({ claim }: HostEntry): boolean {
-  return claim?.made?.role === 'worker';
 }
 
 /** Returns the address or network for a host's Node. A host that a command brings into a pool inherits the network of that pool's hosts. */

@@ -3,7 +3,9 @@ import { beforeKubeadmPath, bootstrapCompletePath, bootstrapFolder, kubeadmDoneP
 import { quote } from './quote.ts';
 import { restoreFolder } from './restore-data.ts';
 import { killContainers, podNetworkUnit } from './scripts.ts';
-import { controlPlaneProcesses, waitUntilGone } from './stop-control-plane.ts';
+import { controlPlaneProcesses, waitUntilGone, endPause } from './stop-control-plane.ts';
+import { issuedCertificates } from './certificate-scripts.ts';
+import { staticPods } from '../rollout/template-parts.ts';
 
 /** Folder with etcd's data and /etc/kubernetes as they were before each reset. */
 export const formerFolder = '/var/lib/slipway/former';
@@ -14,21 +16,17 @@ export const hasSoftwareMark = 'slipway: the software stays';
 /** `step` identifies the reset. `isNewNode`: the Machine will get another part of the Pod network. */
 export type Reuse = { readonly step: number; readonly version: string; readonly isNewNode: boolean };
 
-const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'].map((name) => `manifests/${name}.yaml`);
+const manifests = staticPods.map((name) => `manifests/${name}.yaml`);
 const kubeconfigs = ['admin', 'super-admin', 'controller-manager', 'scheduler', 'kubelet', 'bootstrap-kubelet'].map(
   (name) => `${name}.conf`,
 );
-const certificates = [
-  'apiserver',
-  'apiserver-etcd-client',
-  'apiserver-kubelet-client',
-  'front-proxy-client',
-  'etcd/server',
-  'etcd/peer',
-  'etcd/healthcheck-client',
-];
 /** What kubeadm writes in /etc/kubernetes. It refuses some of these files, and would keep others although they are expired or outdated. */
-const ofKubeadm = [...staticPods, ...kubeconfigs, 'pki/ca.crt', ...certificates.flatMap((name) => [`pki/${name}.crt`, `pki/${name}.key`])];
+const ofKubeadm = [
+  ...manifests,
+  ...kubeconfigs,
+  'pki/ca.crt',
+  ...issuedCertificates.flatMap((name) => [`pki/${name}.crt`, `pki/${name}.key`]),
+];
 
 /** Seconds that containers get to end by themselves, which is Kubernetes' default. */
 const graceSeconds = 30;
@@ -53,6 +51,7 @@ export function reuseScript({ step, version, isNewNode }: Reuse): string {
 former=${formerFolder}/${step}
 install -d -m 0700 ${formerFolder} "$former" ${bootstrapFolder}
 mkdir -p /etc/kubernetes/manifests
+${endPause}
 systemctl stop kubelet 2>/dev/null || true
 pkill -KILL -x "${controlPlaneProcesses}" || true
 ${stopKubeVip}

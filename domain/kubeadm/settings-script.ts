@@ -18,13 +18,13 @@ import { makePrivate, privatePaths } from './private-files.ts';
 import { quote } from './quote.ts';
 import { defaultWaitSeconds, longestWaitSeconds } from './time-limits.ts';
 
-const folder = `${bootstrapFolder}/settings`;
+export const settingsFolder = `${bootstrapFolder}/settings`;
 export const settingsPaths = {
   /** Folder below which the new files wait, each at its own path. */
-  staged: `${folder}/new`,
-  config: `${folder}/kubeadm.yaml`,
+  staged: `${settingsFolder}/new`,
+  config: `${settingsFolder}/kubeadm.yaml`,
   /** The same with `scratchPki`. On a worker, kubeadm would take the real folder for that of an incomplete external authority. */
-  scratchConfig: `${folder}/kubeadm-scratch.yaml`,
+  scratchConfig: `${settingsFolder}/kubeadm-scratch.yaml`,
 } as const;
 
 /** Exit code of the script if the Machine runs with its former settings again. */
@@ -40,7 +40,7 @@ export type SettingsChange = {
   readonly removed: readonly string[];
 };
 
-const manifestOf = (pod: StaticPod): string => `/etc/kubernetes/manifests/${pod}.yaml`;
+export const manifestOf = (pod: StaticPod): string => `/etc/kubernetes/manifests/${pod}.yaml`;
 const kubeletFiles = ['/var/lib/kubelet/config.yaml', '/var/lib/kubelet/kubeadm-flags.env'];
 
 /**
@@ -105,7 +105,7 @@ export function changeOrRestore(on: Pick<SettingsChange, 'desired' | 'machine'>,
   const ifRestarting = (...commands: readonly string[]): readonly string[] => (restarted.length === 0 ? [] : commands);
   return [
     'set -eu',
-    `cd ${folder}; exec 9<.; flock 9`,
+    `cd ${settingsFolder}; exec 9<.; flock 9`,
     fileFunctions,
     ...ifRestarting(restartFunctions(on, pods), "trap 'systemctl start kubelet' EXIT"),
     ...(handsOver ? [handOverAddress] : []),
@@ -172,11 +172,13 @@ const starts = 3;
 /** `come_back` fails with the words of the first program that does not. A kubelet must last, because it checks some settings late. */
 function restartFunctions({ desired, machine }: Pick<SettingsChange, 'desired' | 'machine'>, pods: readonly StaticPod[]): string {
   const waitSeconds = longestWaitSeconds(desired, machine) ?? defaultWaitSeconds;
-  return `node=${quote(machine.name)} pods='${pods.join(' ')}'
+  // An API server that ends needs etcd to take its address out of the Service `kubernetes`.
+  const etcdLast = [...pods.filter((pod) => pod !== 'etcd'), ...pods.filter((pod) => pod === 'etcd')];
+  return `node=${quote(machine.name)} pods='${etcdLast.join(' ')}'
 ${findProcesses}
 running() { for pod in $pods; do processes "$(printf %.15s "$pod")" || true; done; }
 end_pods() {
-  running | xargs -r kill -TERM || true
+  for process in $(running); do kill -TERM "$process" || true; sleep 0.2; done
   # Requests get a second. An API server would wait a minute for its watches.
   for _ in 1 2 3 4 5; do [ -z "$(running)" ] || sleep 0.2; done
   while [ -n "$(running)" ]; do running | xargs -r kill -KILL || true; sleep 0.2; done

@@ -3,9 +3,7 @@ import type { Machine } from '../state/machine.ts';
 import { patchesFolder } from './paths.ts';
 import { quote } from './quote.ts';
 import { defaultWaitSeconds } from './time-limits.ts';
-
-/** Static Pods of a control plane, as kubeadm names the targets of patches. */
-const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+import { staticPods } from '../rollout/template-parts.ts';
 
 /**
  * Returns kubeadm patches that make the kubelet probe a starting static Pod every second. By default it waits 10 s and then probes every 10

@@ -1,4 +1,5 @@
 import { stopKubeVip } from './kube-vip.ts';
+import { findProcesses } from './certificate-scripts.ts';
 
 /** pgrep pattern for the control plane's processes. The names are cut to 15 characters, because the kernel stores no more. */
 export const controlPlaneProcesses = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd']
@@ -42,4 +43,21 @@ rm -f /etc/kubernetes/manifests/kube-apiserver.yaml
 pkill -TERM -x kube-apiserver || exit 0
 tries=0
 while pgrep -x kube-apiserver >/dev/null && [ "$tries" -lt 15 ]; do sleep 0.2; tries=$((tries + 1)); done
+`;
+
+/** Minutes after which a paused control plane starts again by itself, so that an interrupted command leaves no cluster down. */
+export const pauseMinutes = 15;
+export const endPause = 'systemctl stop slipway-resume.timer 2>/dev/null || true';
+export const resumeControlPlaneScript = `${endPause}\nsystemctl start kubelet`;
+
+/** Stops a control plane for a while. etcd gets the time to record all that it has committed. */
+export const pauseControlPlaneScript = `set -eu
+${findProcesses}
+${endPause}
+systemd-run --quiet --collect --unit=slipway-resume --on-active=${pauseMinutes}min systemctl start kubelet
+systemctl stop kubelet
+processes kube-apiserver | xargs -r kill -KILL
+processes etcd | xargs -r kill -TERM
+for _ in $(seq 100); do processes etcd >/dev/null || exit 0; sleep 0.1; done
+processes etcd | xargs -r kill -KILL
 `;

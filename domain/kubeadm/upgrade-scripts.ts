@@ -18,7 +18,7 @@ import {
 } from './paths.ts';
 import { makePrivate, privatePaths } from './private-files.ts';
 import { quote } from './quote.ts';
-import { handOverAddress } from './virtual-address.ts';
+import { type ControlPlaneToUpgrade, upgradeStaticPods } from './upgrade-static-pods.ts';
 
 /**
  * A kubeadm task that runs on one Machine after a change of version or configuration. `node` upgrades that Machine in place, and
@@ -43,6 +43,7 @@ export type UpgradeRequest = {
   readonly addon?: string;
   /** Options for `kubeadm upgrade node` and its preflight. */
   readonly node?: NodeOptions;
+  readonly controlPlane?: ControlPlaneToUpgrade;
   readonly version: string;
   /** Log level of kubeadm, its flag -v. */
   readonly verbosity?: number;
@@ -137,7 +138,7 @@ const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRe
     `if grep -qsx 'kind: InitConfiguration' ${kubeadmConfigPath}; then patches=${quote(request.node?.patches.init ?? '')}; fi`,
     '[ -d "$patches" ] || patches=',
     removeEmptySuperAdmin,
-    handOverAddress,
+    ...(request.controlPlane === undefined ? [] : upgradeStaticPods(request.controlPlane, request.version)),
     `${stagedKubeadmPath} upgrade node --skip-phases=addon --patches="$patches" ${ignoring(request)}${detail}`,
     // Installing the new version stops the kubelet, which must run again even if the installation fails.
     `trap 'systemctl start kubelet' EXIT`,

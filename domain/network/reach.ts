@@ -20,6 +20,7 @@ export type MachinePlace = SshReach & {
   readonly address?: string;
   readonly ordered?: OrderedPlace;
   readonly hostImage?: string;
+  readonly runsSlipway?: true;
   readonly reinstalledAt?: number;
 };
 /** The host pool, Node labels and provider ID of a Machine whose host was created on demand by a provisioner. */

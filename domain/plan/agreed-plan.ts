@@ -4,7 +4,7 @@ import { withOperation } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Evidence } from '../state/evidence.ts';
 import type { Machine } from '../state/machine.ts';
-import type { Operation, PlanOrder, AgreedStep } from '../state/operation.ts';
+import { type Operation, type PlanOrder, type AgreedStep, type PlannedHosts } from '../state/operation.ts';
 import { ownerOfStep, unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOfControlPlane, describeOwner, type Owner } from '../state/owner.ts';
 import { includesOwner } from '../state/scope.ts';
@@ -18,6 +18,7 @@ import { wantedTemplates } from '../rollout/wanted-templates.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
 import { isPostponed } from '../state/wait.ts';
+import { defined } from '../../api/defined.ts';
 
 export type PlanFollowed =
   /** The next steps match the plan that the user confirmed. `state` keeps only the rest of that plan. */
@@ -155,12 +156,12 @@ function hasBegun(state: ClusterState, operation: string, { kind, brings }: Plan
  * Returns the order of steps that the user confirms, for each control plane and MachineDeployment. Machine names, times and reasons are
  * left out, so that choosing a different but identical Machine does not change the plan.
  */
-export function orderOf(desired: DesiredCluster, steps: readonly ProjectedStep[]): PlanOrder {
+export function orderOf(desired: DesiredCluster, steps: readonly ProjectedStep[], hosts?: PlannedHosts): PlanOrder {
   const lanes: Record<string, AgreedStep[]> = {};
   for (const step of steps.filter(({ kind }) => stepKinds[kind].inPlan !== 'unlisted')) {
     (lanes[laneOf(desired, step)] ??= []).push(agreedStep(step));
   }
-  return { hash: canonicalHash({ desired, lanes }), lanes };
+  return { hash: canonicalHash({ desired, lanes, ...defined({ hosts }) }), lanes, ...defined({ hosts }) };
 }
 
 /**

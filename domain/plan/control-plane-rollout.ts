@@ -1,6 +1,6 @@
 import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { controlPlanesOf, hasJoined, isStaying, type Machine, mayHaveJoined, isUntouched } from '../state/machine.ts';
+import { controlPlanesOf, hasJoined, isStaying, type Machine, mayHaveJoined, isUntouched, ownHostLast } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, type PlannedSurge, type WantedStep } from '../state/plan-parts.ts';
 import { type Wait, isPostponed } from '../state/wait.ts';
@@ -39,7 +39,7 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   if (heldUp?.person === true) return { outdated: new Map(), heldUp };
   const upgrades = controlPlanesOf(state.machines)
     .filter(({ name }) => outdated.has(name))
-    .toSorted((a, b) => Number(a.upgrading === undefined) - Number(b.upgrading === undefined))
+    .toSorted((a, b) => Number(a.upgrading === undefined) - Number(b.upgrading === undefined) || ownHostLast(a, b))
     .flatMap((machine) => planUpgrade(state, machine) ?? []);
   const replaced = new Map([...outdated].filter(([name]) => !upgrades.some(({ machine }) => machine === name)));
   const fixed = replaced.size === 0 ? undefined : whyIrreplaceable(state.desired, { role });

@@ -18,18 +18,20 @@ import { type Restorable, restoredSpecification } from './restorable.ts';
 import { webhooksNote } from './webhooks/put-back.ts';
 import { rememberParts } from '../rollout/template-parts.ts';
 import { keysAfterRestore } from '../rollout/rotate-keys.ts';
+import { atNewEndpoint } from './moved-hosts.ts';
 
 type ChangeRequest = { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };
 
 /** Starts the recovery of a cluster under its own name. It gets the specification from the backup, and its Machines fare as `layout` says. */
 export function acceptRecovery(
-  state: ClusterState,
+  found: ClusterState,
   restorable: Restorable,
   layout: RecoveryLayout,
   changeRequest: ChangeRequest,
 ): ClusterState {
   const { id, createdAt, kubernetesVersion, etcdRevision } = restorable;
   const { now } = changeRequest;
+  const state = atNewEndpoint(found, layout.newEndpoint);
   const desired = restoredSpecification(state.desired, restorable);
   const dropped = layout.dropped.map((each) => drop(each, changeRequest));
   const changed = new Map(
@@ -51,7 +53,7 @@ export function acceptRecovery(
     desired,
     ...(state.keys && { keys: keysAfterRestore(state.keys) }),
     revision: state.revision + 1,
-    infrastructureReady: state.infrastructureReady && layout.isEndpointDown !== true,
+    infrastructureReady: state.infrastructureReady && layout.isEndpointDown !== true && layout.newEndpoint === undefined,
     published: {
       ...wantedPublished(desired, { version: kubernetesVersion }),
       ...defined({ egress, firewall, detector, secretsKey: restorable.desired.controlPlane.secretsKey?.toString() }),

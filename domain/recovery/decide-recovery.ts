@@ -13,9 +13,11 @@ import { describeOwner, findDesired, findOwner, machinesOf, ownerOf, ownerOfCont
 import { type Recovery, isDropped, isReused } from '../state/recovery.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { type Restorable, restoredSpecification } from './restorable.ts';
+import { type NewAddresses, findNewEndpoint, hasMoved, whyNoNewEndpoint, describeNewEndpoint } from './moved-hosts.ts';
+import type { NamedEndpoint } from '../network/cluster-network.ts';
 
 /** What Slipway finds of a cluster before it recovers it. */
-export type RecoverySurvey = {
+export type RecoverySurvey = NewAddresses & {
   /** The Machines that run and answer. A host whose system is new has another key than its Machine's record. */
   readonly answering: readonly (SshReach & { readonly name: string })[];
   /** Names of the Machines whose hosts show another host key than the inventory has. */
@@ -38,6 +40,7 @@ type Dropped = { readonly machine: Machine; readonly why: string; readonly claim
 
 /** What a recovery does with the Machines. All others stay as they are. */
 export type RecoveryLayout = Pick<RecoverySurvey, 'isEndpointDown'> & {
+  readonly newEndpoint?: NamedEndpoint;
   readonly reused: readonly Machine[];
   readonly dropped: readonly Dropped[];
   readonly fewerReplicas: NonNullable<Recovery['fewerReplicas']>;
@@ -53,11 +56,13 @@ type Situation = {
   readonly backup: Restorable;
   readonly desired: DesiredCluster;
   readonly survey: RecoverySurvey;
+  readonly newEndpoint: NamedEndpoint | undefined;
 };
 
 /** Decides which Machines a recovery reuses and which it drops, or that it could not finish. The reasons are for the user to confirm. */
 export function decideRecovery(state: ClusterState, backup: Restorable, survey: RecoverySurvey): RecoveryDecision {
-  const situation = { state, backup, survey, desired: restoredSpecification(state.desired, backup) };
+  const newEndpoint = findNewEndpoint(state, survey);
+  const situation = { state, backup, survey, newEndpoint, desired: restoredSpecification(state.desired, backup) };
   const machines = state.machines.map((machine) => {
     const running = survey.kubelets?.[machine.name];
     return running !== undefined && isOlder(machine.version, running) ? { ...machine, version: running } : machine;
@@ -71,7 +76,7 @@ export function decideRecovery(state: ClusterState, backup: Restorable, survey: 
   return {
     action: 'recover',
     ...layout,
-    ...defined({ isEndpointDown: survey.isEndpointDown }),
+    ...defined({ isEndpointDown: survey.isEndpointDown, newEndpoint }),
     reasons: describeLayout(situation, layout),
   };
 }
@@ -91,18 +96,24 @@ function sortMachines(situation: Situation, own: readonly Machine[]): Pick<Recov
   for (const machine of own.filter((each) => needsReset(situation, each)).toSorted((a, b) => rank(a) - rank(b))) {
     const hasRoom = untouched + reused.length < (findOwner(desired, machine)?.replicas ?? 0);
     const why = whyUnusable(situation, machine) ?? (hasRoom ? undefined : 'the backup has fewer replicas');
-    if (why === undefined) reused.push({ ...machine, ...survey.answering.find(({ name }) => name === machine.name) });
+    if (why === undefined)
+      reused.push({
+        ...machine,
+        ...survey.answering.find(({ name }) => name === machine.name),
+        address: survey.addresses?.[machine.name] ?? machine.address,
+      });
     else dropped.push({ machine, why, claims: claims(machine) });
   }
   return { reused, dropped };
 }
 
-/** True for control planes, and for workers that the restored API server would not know or is too old for. */
-function needsReset({ state, backup, desired }: Situation, machine: Machine): boolean {
+/** True for control planes, and for workers that the restored API server would not know or is too old for, or whose own address or endpoint changes. */
+function needsReset({ state, backup, desired, survey, newEndpoint }: Situation, machine: Machine): boolean {
   if (machine.role === 'control-plane') return true;
   // A recovery that was cancelled has left its reused Machines in an early phase.
   if (isReused(state, machine.name) && machine.phase !== 'Running') return true;
   if (isUntouched(machine) && isStaying(machine)) return false;
+  if (newEndpoint !== undefined || (hasMoved(survey, machine) && survey.answering.some(({ name }) => name === machine.name))) return true;
   const { version } = findOwner(desired, machine) ?? desired.controlPlane;
   return isNewNode(backup, machine) || isOlder(version, (machine.upgrading ?? machine).version) || isBehindBackup(backup, machine);
 }
@@ -148,7 +159,7 @@ function countShortages(
 }
 
 function findObstacles(situation: Situation, layout: RecoveryLayout): readonly string[] {
-  const { desired, survey } = situation;
+  const { state, desired, survey, newEndpoint } = situation;
   const hasControlPlane = controlPlanesOf(layout.reused).length > 0;
   const needsSoftware =
     !hasControlPlane ||
@@ -157,7 +168,7 @@ function findObstacles(situation: Situation, layout: RecoveryLayout): readonly s
   return [
     hasControlPlane ? undefined : whyNoNewControlPlane(situation, layout),
     needsSoftware ? survey.lacksSoftware : undefined,
-    survey.lacksEndpoint,
+    (newEndpoint && survey.endpoint && whyNoNewEndpoint(state, survey.endpoint)) ?? survey.lacksEndpoint,
   ].filter((reason) => reason !== undefined);
 }
 
@@ -165,16 +176,19 @@ function whyNoNewControlPlane({ state, desired, backup }: Situation, { dropped, 
   const lost = dropped.filter(({ machine }) => machine.role === 'control-plane');
   const which = lost.map(({ machine, why }) => `${machine.name} at ${machine.address}: ${why}`).join('; ');
   const { host = 'ADDRESS', user = 'USER' } = lost[0]?.machine.ssh ?? {};
-  const advice = `Start the host. If its system is new, confirm its key: slipway host add ${host} --user ${user} --key-file FILE --fingerprint SHA256`;
+  const advice = `Start the host. If it has another address, give that to slipway host add. If its system is new, confirm its key: slipway host add ${host} --user ${user} --key-file FILE --fingerprint SHA256`;
   if (isReachedAtMachine(state.desired) || lost.some(({ machine }) => machine.address === state.allocation?.loadBalancerAddress)) {
     const anew = `run slipway delete cluster ${desired.name}, which keeps the backups, and slipway recover cluster/NEW --from ${backup.id}`;
-    return `the cluster's endpoint is the address of its only control plane (${which || 'it is gone'}). ${advice}. If no host can have that address again, ${anew}`;
+    return `the cluster's endpoint is the address of its only control plane (${which || 'it is gone'}). ${advice}. If the host is gone for good, ${anew}`;
   }
   if (fewerReplicas[describeOwner(ownerOfControlPlane(desired))] !== 0) return undefined;
   return `no control plane can be reused (${which || 'all are gone'}), and no host is free. ${advice}. The same command adds another host`;
 }
 
-function describeLayout({ backup, desired, survey }: Situation, { reused, dropped, fewerReplicas }: RecoveryLayout): readonly string[] {
+function describeLayout(
+  { state, backup, desired, survey, newEndpoint }: Situation,
+  { reused, dropped, fewerReplicas }: RecoveryLayout,
+): readonly string[] {
   const controlPlanes = controlPlanesOf(reused).map(({ name }) => name);
   const changes = reused.flatMap((machine) => {
     const { name, version } = machine;
@@ -183,9 +197,7 @@ function describeLayout({ backup, desired, survey }: Situation, { reused, droppe
     const files =
       claims.length === 0 ? '' : `; the files of ${describeClaims(claims)} stay on it, but no volume in the backup refers to them`;
     if (isNewNode(backup, machine)) return `${name} is newer than the backup: its Pods end, and it joins again with ${wanted}${files}`;
-    return version === wanted && machine.role === 'control-plane'
-      ? []
-      : `${name} goes from ${version} to ${wanted}: its Pods restart, and its volumes stay`;
+    return version === wanted ? [] : `${name} goes from ${version} to ${wanted}: its Pods restart, and its volumes stay`;
   });
   const unseen = survey.data === undefined ? 'with its disk, unless the backup has a volume on it' : 'with its disk';
   return [
@@ -193,6 +205,10 @@ function describeLayout({ backup, desired, survey }: Situation, { reused, droppe
       ? []
       : [`etcd is restored in place on ${controlPlanes.join(', ')}; changes by hand to kubeadm's files there are lost`]),
     ...changes,
+    ...state.machines
+      .filter((machine) => hasMoved(survey, machine) && reused.some(({ name }) => name === machine.name))
+      .map(({ name, address }) => `${name} moves from ${address} to ${survey.addresses?.[name]}, with its Node and volumes`),
+    ...(newEndpoint === undefined ? [] : [describeNewEndpoint(state, newEndpoint)]),
     ...reused
       .filter((machine) => hasOtherInfrastructure(desired, machine))
       .map(

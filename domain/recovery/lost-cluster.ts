@@ -12,7 +12,7 @@ import { automatic } from '../state/operation.ts';
 
 /** A Machine as its provider lists it, without the help of the store. */
 export type FoundMachine = SshReach &
-  Pick<Machine, 'name' | 'uid' | 'owner' | 'version' | 'address' | 'failureDomain'> & { readonly role: MachineRole };
+  Pick<Machine, 'name' | 'uid' | 'owner' | 'version' | 'address' | 'failureDomain' | 'runsSlipway'> & { readonly role: MachineRole };
 
 /**
  * A cluster that neither the store nor Temporal knows, as described by a backup and by the infrastructure that still

@@ -15,9 +15,10 @@ export const unknownRuntime = 'unknown';
 
 const hasBegun = ({ machine, kind }: ImageUpdate): boolean =>
   kind === 'UpdateImage' ? machine.hostImage === undefined : machine.runtime === unknownRuntime;
-const rank = (update: ImageUpdate): number => (update.machine.role === 'worker' ? 0 : 2) + (hasBegun(update) ? 0 : 1);
+const rank = (update: ImageUpdate): number =>
+  (update.machine.role === 'worker' ? 0 : 2) + (hasBegun(update) ? 0 : update.machine.runsSlipway ? 4 : 1);
 
-/** Returns all outstanding updates of hosts in their order: workers first, and among them those whose update has begun. */
+/** Returns all outstanding updates of hosts in their order: workers first, and among them those whose update has begun. Slipway's own host is the last. */
 export function listImageUpdates({ desired, machines }: ClusterState): readonly ImageUpdate[] {
   const runtime = describeRuntime(desired.runtime);
   return machines

@@ -50,9 +50,11 @@ export type Machine = SshReach & {
   readonly etcd?: string;
   /** Failure domain that the Machine runs in. Undefined if the infrastructure has none. */
   readonly failureDomain?: string;
-  /** IPv4 address on the cluster's network. It never changes, because etcd's peer URLs contain it. */
+  /** IPv4 address on the cluster's network. Only a recovery changes it, because etcd's peer URLs contain it. */
   readonly address: string;
   readonly ordered?: OrderedPlace;
+  /** True if Slipway itself runs on the Machine's host. */
+  readonly runsSlipway?: true;
   readonly phase: MachinePhase;
   /** Set if a user or Slipway asked to remove exactly this Machine. Its owner then creates a replacement. */
   readonly deletion?: MachineDeletion;
@@ -183,4 +185,9 @@ export function joinedControlPlanes<M extends Pick<Machine, 'role' | 'phase'>>(m
 
 export function describeUpgrade({ version, settings }: MachineUpgrade): string {
   return settings === undefined ? `its upgrade to ${version}` : 'a change of its settings';
+}
+
+/** Sorts the Machine on Slipway's own host last, so that a change which breaks a host stops before it has broken Slipway. */
+export function ownHostLast(a: Pick<Machine, 'runsSlipway'>, b: Pick<Machine, 'runsSlipway'>): number {
+  return Number(a.runsSlipway ?? false) - Number(b.runsSlipway ?? false);
 }

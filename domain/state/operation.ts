@@ -49,6 +49,7 @@ export type AgreedStep = { readonly kind: StepKind; readonly change: string };
 /** The plan that a user saw and confirmed: the order of steps for each control plane or MachineDeployment, and the hash of the whole. */
 export type PlanOrder = {
   readonly hash: string;
+  readonly hosts?: PlannedHosts;
   /** Steps by owner, for example "machinedeployment/demo-md-0". */
   readonly lanes: Readonly<Record<string, readonly AgreedStep[]>>;
 };
@@ -91,6 +92,8 @@ export type Operation = {
   readonly changes?: readonly string[];
   /** The steps of the user-confirmed plan that have not started yet. */
   readonly plan?: AgreedPlan;
+  /** The hosts of the user-confirmed plan that no Machine has got yet. */
+  readonly hosts?: PlannedHosts;
   /**
    * Owners whose rollout found no free host for a new Machine, for example "machinedeployment/demo-md-0". They remove
    * an old Machine first.
@@ -184,3 +187,6 @@ export function isUnfinished(operation: Operation): boolean {
   if (!followsSpecification(operation)) return isOpen(operation);
   return !finishedPhases.includes(operation.phase) && operation.supersededBy === undefined;
 }
+
+/** Names of the hosts that new Machines get, in their order, by keys such as "machinedeployment/demo-md-0". */
+export type PlannedHosts = Readonly<Record<string, readonly string[]>>;

@@ -255,6 +255,7 @@ function hostActivities(act: Act): FakedHostActivities {
     stopControlPlane: answering('stopControlPlane', { stopped: true }),
     resetForReuse: answering('resetForReuse', { hasSoftware: true }),
     markNodeNotReady: onMachine('markNodeNotReady'),
+    pauseControlPlanes: () => act('pauseControlPlanes'),
     removeFormerData: onMachine('removeFormerData'),
     deliverSnapshot: onMachine('deliverSnapshot'),
     setWebhooksAside: answering('setWebhooksAside', { webhooksAside: false }),

@@ -141,8 +141,20 @@ async function backUp(input: BackupInput, forRecovery?: RecoveryBackupInput['of'
       await CancellationScope.nonCancellable(() => Promise.all(tasks.map((task) => discard(taskQueue, task))));
     }
   };
+  const pause = (isPaused: boolean): Promise<void> =>
+    phase(isPaused ? 'stop the control planes' : 'start the control planes', (summary) =>
+      proxyActivities<HostActivities>({ ...remote, retry: hurried, taskQueue: hostTaskQueue(source.host), summary }).pauseControlPlanes({
+        cluster,
+        machines,
+        isPaused,
+      }),
+    );
   try {
+    if (forRecovery === 'paused') await pause(true);
     return await attempt();
+  } catch (error) {
+    if (forRecovery === 'paused') await CancellationScope.nonCancellable(() => pause(false));
+    throw error;
   } finally {
     if (input.origin === 'scheduled') await CancellationScope.nonCancellable(() => checkBackups(cluster));
   }

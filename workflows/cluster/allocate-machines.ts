@@ -7,7 +7,7 @@ import type { MachinePlaces } from '../../domain/network/reach.ts';
 import { existingMachines } from '../../domain/state/breakfix.ts';
 import { isDeleting } from '../../domain/state/operation.ts';
 import { addMachines } from '../../domain/state/update-state.ts';
-import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { type ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { nameMissingMachines, type NamedMachine, replicasToName } from '../../domain/plan/name-machines.ts';
 import type { PlannedSurge } from '../../domain/state/plan-parts.ts';
@@ -19,6 +19,7 @@ import type { ClusterInbox } from './cluster-inbox.ts';
 import { onHost } from '../contracts/host-activities.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 import { templateWhileHeld } from '../../domain/plan/control-plane-rollout.ts';
+import { takePlannedHosts } from '../../domain/plan/planned-hosts.ts';
 
 /**
  * Allocates the cluster's subnet and endpoint, and a name, address and SSH port for each missing Machine. They are recorded before anything
@@ -67,11 +68,11 @@ async function allocateAll(inbox: ClusterInbox): Promise<void> {
     apiServerPort,
     names: missing.map(({ name }) => name),
     others: machines.map(({ name }) => name),
-    ...defined({ endpoint: desired.endpoint, hosts: hostsFor(missing) }),
+    ...defined({ endpoint: desired.endpoint, hosts: hostsFor(inbox.current(), missing) }),
   });
   inbox.update((state) =>
     addMachines(
-      { ...state, allocation },
+      { ...takePlannedHosts(state, missing).state, allocation },
       pendingMachines(missing, { subnet: allocation.subnet, taken: machines.map(({ address }) => address), places }),
     ),
   );
@@ -95,17 +96,18 @@ export async function allocateMachines(inbox: ClusterInbox, desired: DesiredClus
     cluster: identity,
     names,
     others: existing.map(({ name }) => name),
-    ...defined({ hosts: hostsFor(missing) }),
+    ...defined({ hosts: hostsFor(inbox.current(), missing) }),
   });
   const named = pendingMachines(missing, { subnet: allocation.subnet, taken: existing.map((machine) => machine.address), places });
   inbox.note(({ claimsUnsure: _settled, ...state }) => state);
-  if (named.length > 0) inbox.update((state) => addMachines(state, named));
+  if (named.length > 0) inbox.update((state) => addMachines(takePlannedHosts(state, missing).state, named));
 }
 
 /** Returns, by Machine name, what each Machine requires of its SSH host. Undefined if none of the Machines runs on an SSH host. */
-function hostsFor(missing: readonly NamedMachine[]): HostRequests | undefined {
+function hostsFor(state: ClusterState, missing: readonly NamedMachine[]): HostRequests | undefined {
+  const { hosts } = takePlannedHosts(state, missing);
   const requests = missing.flatMap(({ name, role, failureDomain, infrastructure: { ssh: requirements } }) =>
-    requirements === undefined ? [] : [[name, { requirements, role, ...defined({ failureDomain }) }] as const],
+    requirements === undefined ? [] : [[name, { requirements, role, ...defined({ failureDomain, planned: hosts.get(name) }) }] as const],
   );
   return requests.length === 0 ? undefined : Object.fromEntries(requests);
 }

@@ -79,7 +79,7 @@ async function checkAtStart(inbox: ClusterInbox, id: string, seen: PlanFacts | u
   const agreed = uncheckedPlan(now);
   // Reads the operation again, because a command may have changed or superseded it while the cluster was observed.
   if (now?.phase !== 'Running' || agreed === undefined) return go;
-  const order = orderOf(state.desired, projectSteps(state, id, facts).steps);
+  const order = orderOf(state.desired, projectSteps(state, id, facts).steps, agreed.hosts);
   if (order.hash !== agreed.hash) return { action: 'stop', reasons: compareOrders(agreed.lanes, order.lanes) };
   return markChecked(inbox, id);
 }

@@ -24,7 +24,12 @@ export async function recoverLostCluster(input: RecoverLostInput): Promise<Recov
   const now = Date.now();
   const restorable = { ...backup, desired: lost.desired };
   const found = stateOfLostCluster(lost, { actor, now });
-  const survey = await surveyRecovery({ ...found, backup: restorable, members: joinedControlPlanes(found.machines).length });
+  const survey = await surveyRecovery({
+    ...found,
+    backup: restorable,
+    ...defined({ endpoint: input.endpoint }),
+    members: joinedControlPlanes(found.machines).length,
+  });
   const decision = decideRecovery(found, restorable, survey);
   if (decision.action === 'refuse') throw refusal('Conflict', decision.reasons);
   const changeRequest = { actor, changes: [...input.changes, ...decision.reasons], now, ...defined({ reason }) };

@@ -13,6 +13,7 @@ import { once } from '../contracts/activity-options.ts';
 import { hostsOf } from '../contracts/facts-request.ts';
 import { toEvidence } from '../details/evidence.ts';
 import { refusal } from './cluster-inbox.ts';
+import type { NewAddresses } from '../../domain/recovery/moved-hosts.ts';
 
 type Activities = ReturnType<typeof createSurveyActivities> & ReturnType<typeof createPlanActivities>;
 
@@ -20,11 +21,12 @@ const patiently = proxyActivities<Activities>({ ...once, retry: { maximumAttempt
 /** For commands that have another answer to give, and must not wait long for this one. */
 const briefly = proxyActivities<Activities>({ ...once, scheduleToCloseTimeout: '12 seconds' });
 
-export type SurveyInput = Pick<ClusterState, 'identity' | 'allocation'> & {
-  readonly backup: Pick<Restorable, 'desired' | 'kubernetesVersion'>;
-  /** Number of etcd's members. Undefined: the volumes are not read. */
-  readonly members?: number;
-};
+export type SurveyInput = Pick<ClusterState, 'identity' | 'allocation'> &
+  Pick<NewAddresses, 'endpoint'> & {
+    readonly backup: Pick<Restorable, 'desired' | 'kubernetesVersion'>;
+    /** Number of etcd's members. Undefined: the volumes are not read. */
+    readonly members?: number;
+  };
 
 /** Finds what a recovery of the cluster from this backup would have to work with. */
 export async function surveyRecovery(input: SurveyInput): Promise<RecoverySurvey> {
@@ -49,9 +51,15 @@ export async function judgeRecovery(name: string, backup: Recovery['backup']): P
   }
 }
 
-function surveyRequest({ identity: cluster, allocation, backup, members }: SurveyInput): Parameters<Activities['surveyCluster']>[0] {
+function surveyRequest({
+  identity: cluster,
+  allocation,
+  backup,
+  members,
+  endpoint,
+}: SurveyInput): Parameters<Activities['surveyCluster']>[0] {
   if (allocation === undefined) throw refusal('Conflict', [`cluster ${cluster.name} has no Machines yet`]);
   const desired = atVersions(backup.desired, backup.kubernetesVersion);
   const quorum = members === undefined ? undefined : quorumOf(members);
-  return { cluster, allocation, desired, hosts: hostsOf(desired, ownersIn(desired)), ...defined({ quorum }) };
+  return { cluster, allocation, desired, hosts: hostsOf(desired, ownersIn(desired)), ...defined({ quorum, endpoint }) };
 }

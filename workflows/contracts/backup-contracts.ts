@@ -2,7 +2,7 @@ import type { BackupRetention } from '../../api/backup-schedule.ts';
 import type { BackupOrigin } from '../../domain/backup/backup-manifest.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
-import type { EndpointChoice } from '../../domain/recovery/decide-endpoint.ts';
+import { type EndpointChoice } from '../../domain/recovery/decide-endpoint.ts';
 import type { Restorable } from '../../domain/recovery/restorable.ts';
 
 /**
@@ -31,9 +31,9 @@ export type BackupInput = {
   readonly withoutMajority?: 'also';
 };
 
-/** `survivor`: a backup for the recovery to restore, taken only if etcd has no majority. `present`: the state that it replaces. */
+/** `survivor`: a backup for the recovery to restore, taken only if etcd has no majority. `present`: the state that it replaces. `paused`: the state after the control planes have stopped; they start again if it fails. */
 export type RecoveryBackupInput = Pick<BackupInput, 'cluster' | 'id' | 'uid' | 'actor' | 'reason'> & {
-  readonly of: 'survivor' | 'present';
+  readonly of: 'survivor' | 'present' | 'paused';
 };
 
 /** The backup, or why it failed. Neither is set if none was needed. */
@@ -53,6 +53,7 @@ export function backupScheduleId(cluster: string): string {
  * that the user has confirmed.
  */
 export type RecoverLostInput = {
+  readonly endpoint?: EndpointChoice;
   readonly name: string;
   readonly uid: string;
   readonly backup: Restorable;

@@ -21,6 +21,8 @@ export type PlanInput = {
   /** Plans with the same ID download each chart and index only once. */
   readonly fetchId?: string;
   readonly comingHosts?: readonly ComingHost[];
+  /** Hosts that the plans of other clusters in a fleet have named. */
+  readonly takenHosts?: readonly string[];
 } & (
   | { readonly command: 'apply'; readonly request: Pick<Requests['apply'], 'desired' | 'force'> }
   | { readonly command: Exclude<CommandName, 'apply'>; readonly request: Requests[Exclude<CommandName, 'apply'>] }

@@ -2,12 +2,13 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { MemberPlan } from '../../domain/fleet/fleet-plan.ts';
+import { type MemberPlan, listNamedHosts, type Comparison } from '../../domain/fleet/fleet-plan.ts';
 import { viewFleet, type FleetView } from '../../domain/fleet/view-fleet.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { admission, interactive } from '../contracts/activity-options.ts';
 import { planCluster } from './plan-cluster.ts';
 import { admitCluster } from './requests.ts';
+import type { PlanInput } from '../contracts/request-contracts.ts';
 
 /** Short workflows before a fleet's apply. The caller sends the manifests in parts, because all may not fit into one payload. */
 
@@ -22,11 +23,14 @@ type Manifests = { readonly manifests: readonly DesiredCluster[] };
 export async function planClusters({
   manifests,
   force,
+  comingHosts = [],
+  takenHosts = [],
   ...shared
-}: Manifests & { readonly force?: true; readonly fetchId?: string }): Promise<readonly MemberPlan[]> {
+}: Manifests & Pick<PlanInput, 'comingHosts' | 'takenHosts'> & { readonly force?: true; readonly fetchId?: string }): Promise<
+  readonly MemberPlan[]
+> {
   const comparisons = await compareManifests({ manifests, ...shared });
-  const plans = comparisons.map(async (comparison, index) => {
-    const desired = manifests[index];
+  const planOne = async (comparison: Comparison, desired: DesiredCluster | undefined, taken: readonly string[]): Promise<MemberPlan> => {
     if (desired === undefined) throw new Error('there are more comparisons than manifests');
     const cluster = desired.name;
     const unchanged: ClusterPlan = {
@@ -40,10 +44,22 @@ export async function planClusters({
     const request = { desired, ...defined({ force }) };
     return {
       ...comparison,
-      plan: comparison.result === 'differs' ? await planCluster({ cluster, command: 'apply', request, ...shared }) : unchanged,
+      plan:
+        comparison.result === 'differs'
+          ? await planCluster({ cluster, command: 'apply', request, comingHosts, takenHosts: taken, ...shared })
+          : unchanged,
     };
+  };
+  // Clusters on hosts are planned one after the other, so that no host is named twice.
+  let taken = Promise.resolve(takenHosts);
+  const plans = comparisons.map((comparison, index) => {
+    const [desired, before] = [manifests[index], taken];
+    if (desired?.controlPlane.infrastructure.ssh === undefined) return planOne(comparison, desired, []);
+    const member = before.then((hosts) => planOne(comparison, desired, hosts));
+    taken = Promise.all([before, member]).then(([hosts, own]) => [...hosts, ...listNamedHosts([own])]);
+    return member;
   });
-  return Promise.all(plans);
+  return (await Promise.all([Promise.all(plans), taken]))[0];
 }
 
 /** Stores the manifests' secrets and charts, so that every wave gets the same ones, however late its turn comes. */

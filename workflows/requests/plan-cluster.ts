@@ -36,6 +36,7 @@ import { warnOfMirror } from '../../domain/mirror/mirror-object.ts';
 import type { createInventoryActivities } from '../../activities/hosts/inventory-activities.ts';
 import { listHostTurns } from '../../domain/plan/project-hosts.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import { listPlannedHosts } from '../../domain/plan/planned-hosts.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
@@ -76,15 +77,21 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
 }
 
 /** Adds the hosts that the plan's new Machines get. */
-async function withHosts({ comingHosts = [] }: PlanInput, decision: Decision, plan: ClusterPlan): Promise<ClusterPlan> {
+async function withHosts({ comingHosts = [], takenHosts = [] }: PlanInput, decision: Decision, plan: ClusterPlan): Promise<ClusterPlan> {
   const turns = decision.action === 'accept' ? listHostTurns(decision.state.desired, plan.steps) : [];
   if (decision.action !== 'accept' || turns.length === 0) return plan;
   const { identity: cluster, desired } = decision.state;
-  const { hosts, warnings } = await previewHosts({ cluster, turns, comingHosts, reserved: desired.endpoint?.loadBalancer?.hosts ?? [] });
+  const { hosts, warnings } = await previewHosts({
+    cluster,
+    turns,
+    comingHosts,
+    reserved: [...takenHosts, ...(desired.endpoint?.loadBalancer?.hosts ?? [])],
+  });
   const steps = plan.steps.map((step) =>
     step.kind === 'ProvisionMachine' ? { ...step, ...defined({ host: hosts[step.machine ?? ''] }) } : step,
   );
-  return { ...plan, steps, ...withoutEmpty({ warnings: [...(plan.warnings ?? []), ...warnings] }) };
+  const order = plan.order && orderOf(desired, steps, listPlannedHosts(steps));
+  return { ...plan, steps, ...defined({ order }), ...withoutEmpty({ warnings: [...(plan.warnings ?? []), ...warnings] }) };
 }
 
 function warnOfChange(before: ClusterState, after: ClusterState): readonly string[] {

@@ -48,6 +48,11 @@ function installPackages(missing: readonly string[], repository?: PackageReposit
   // then finishes that installation, updates the lists and tries again.
   return `${prepare}${install} ${missing.join(' ')} >/dev/null || {
   dpkg --force-confdef --force-confold --configure -a >/dev/null || true
-  apt-get${options} update >/dev/null && ${install} --fix-broken ${missing.join(' ')}
+  said=$(LC_ALL=C apt-get${options} update 2>&1 >/dev/null) || true
+  ${install} --fix-broken ${missing.join(' ')} || {
+    # apt-get update only warns of a source that it cannot read, and the installation then blames the package.
+    echo "$said" | sed -nE 's/^[EW]: /its package sources cannot be read: /p' | head -n 1
+    exit 1
+  }
 }`;
 }

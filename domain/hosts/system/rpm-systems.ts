@@ -104,8 +104,11 @@ export const suse: HostSystem = {
   packages: { ...packages, ip: 'iproute2', ss: 'iproute2', sysctl: 'procps', pgrep: 'procps', 'mkfs.btrfs': 'btrfsprogs' },
   // One source that does not answer fails the refresh, and makes a successful installation exit with 106.
   install: (names) => `export ZYPP_LOCK_TIMEOUT=120
-zypper --non-interactive --quiet refresh || true
-zypper --non-interactive --quiet install --no-recommends --no-force-resolution ${names.join(' ')} || [ $? = 106 ]`,
+said=$(zypper --non-interactive --quiet refresh 2>&1) && said=
+zypper --non-interactive --quiet install --no-recommends --no-force-resolution ${names.join(' ')} || [ $? = 106 ] || {
+  [ -z "$said" ] || echo "its package sources cannot be read: $(echo "$said" | head -n 3 | tr '\\n' ' ')"
+  exit 1
+}`,
   updateGuards: {},
   updates: renderUpdates(zypperUpdates),
 };

@@ -12,9 +12,13 @@ export type Kubectl = (...args: readonly string[]) => Promise<string>;
 export async function kubectlFor(installation: Installation, cluster: string, tenant?: string): Promise<Kubectl> {
   const kubeconfig = join(installation.home.root, `${tenant ?? cluster}.kubeconfig`);
   await installation.succeed(['get', 'kubeconfig', cluster, '-f', kubeconfig, ...(tenant === undefined ? [] : ['--tenant', tenant])]);
+  return kubectlWith(kubeconfig, installation.env);
+}
+
+export function kubectlWith(kubeconfig: string, env: NodeJS.ProcessEnv = process.env): Kubectl {
   return async (...args) => {
     const { stdout } = await promisify(execFile)(toolPath('kubectl'), [...args], {
-      env: { ...installation.env, KUBECONFIG: kubeconfig },
+      env: { ...env, KUBECONFIG: kubeconfig },
       timeout: 60_000,
       maxBuffer: 16 * 1024 * 1024,
     });

@@ -15,8 +15,8 @@ export type SequenceWriter = {
   readonly acknowledged: () => number;
   /** Returns the longest time in milliseconds without an acknowledged write, up to now. Ignores gaps before `since`. */
   readonly longestGapMs: (since?: number) => number;
-  /** Stops writing. Returns the number of writes that the API server acknowledged, and those among them that were lost. */
-  readonly stop: () => Promise<{ readonly acknowledged: number; readonly lost: readonly number[] }>;
+  /** Stops writing. Returns the number of writes that the API server acknowledged, and those among them that were lost. Reads them with `kubeconfig`, if the endpoint has changed. */
+  readonly stop: (kubeconfig?: string) => Promise<{ readonly acknowledged: number; readonly lost: readonly number[] }>;
   /** Stops writing, without checking that the acknowledged writes exist. */
   readonly abort: () => void;
 };
@@ -41,11 +41,12 @@ export function writeSequence(kubeconfigFile: string, { pauseMs = 25, label = 'e
   return {
     acknowledged: () => acknowledgedAt.length,
     longestGapMs: (since = startedAt) => longestGap(since, [...acknowledgedAt.filter((at) => at > since), performance.now()]),
-    async stop() {
+    async stop(kubeconfig) {
       stopped.abort();
       await writing;
-      const found = await readNumbers(connection, label);
-      connection.close();
+      const reading = kubeconfig === undefined ? connection : openKeptConnection(kubeconfig);
+      const found = await readNumbers(reading, label);
+      for (const each of [connection, reading]) each.close();
       const lost = acknowledgedAt.map((_at, index) => index + 1).filter((number) => !found.has(number));
       return { acknowledged: acknowledgedAt.length, lost };
     },

@@ -9,6 +9,7 @@ import { untilTrue } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { walkKills } from '../../e2e/harness/walk-kills.ts';
 import { heldByControlPlanes, startHomeLab, type Edits } from './home-lab.ts';
+import { findCutOffPods } from './pod-traffic.ts';
 
 const installed = useInstallation('endpoint');
 const cluster = 'e2e-moving';
@@ -54,6 +55,7 @@ async function expectClientsAt(host: string, port = 6443): Promise<void> {
   expect(await read('default', 'secret/web')).toContain(`password: ${btoa(host)}\n`);
   expect(await readInside(lab.hosts[1]?.name ?? '', 'grep server: /etc/kubernetes/kubelet.conf')).toContain(server);
   expect((await getNodes(kubectl)).map(isReady)).toEqual([true, true]);
+  expect(await findCutOffPods(kubectl)).toEqual([]);
   await kubectl('wait', '--for=condition=Available', `cluster/${cluster}`);
 }
 

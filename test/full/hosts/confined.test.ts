@@ -119,6 +119,23 @@ test('the firewall is back after a reboot, and after somebody has deleted its ta
   }
 });
 
+test.for([
+  ['ufw', 'ufw allow 22,2379,2380,6443,10250/tcp; ufw allow 8472/udp; ufw --force enable; ufw reload', 'ufw disable'],
+  [
+    'firewalld',
+    'systemctl start firewalld; for port in 2379-2380/tcp 6443/tcp 10250/tcp 8472/udp; do firewall-cmd --permanent --add-port=$port; done; firewall-cmd --complete-reload',
+    'systemctl disable --now firewalld',
+  ],
+] as const)('beside %s, which opens the same ports to all, both firewalls apply', async ([name, start, stop]) => {
+  await on(0, `apt-get update; DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ${name}; ${start}`);
+  await on(0, 'systemd-run --unit=listen socat TCP-LISTEN:8000,fork,reuseaddr /dev/null');
+  const reachesOtherPort = async () =>
+    (await on(1, `timeout 1 bash -c 'exec 3<>/dev/tcp/${addressOf(0)}/8000' && echo yes`)).endsWith('yes');
+  const seen = [await openPorts(1), await openPorts(2), await reachesOtherPort()];
+  await on(0, stop);
+  expect([...seen, await openPorts(2), await reachesOtherPort()]).toEqual([all, '22 6443', false, '22 6443', true]);
+});
+
 test('the manifest limits the API, trusts a network and switches the firewall off and on, all in place', async () => {
   const seen: string[] = [];
   for (const spec of [

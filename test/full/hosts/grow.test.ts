@@ -11,6 +11,7 @@ import { applyObjects, makeLocalVolume, readerOf, untilPodRuns } from '../../e2e
 import { writeSequence } from '../../e2e/harness/write-sequence.ts';
 import { apiServerArgument, heldByControlPlanes, kubeadmSpec, startHomeLab, type Edits } from './home-lab.ts';
 import { startLastRelease } from '../last-release.ts';
+import { findCutOffPods } from './pod-traffic.ts';
 
 const installed = useInstallation('grow', {}, { isUp: false });
 
@@ -83,6 +84,7 @@ test(
       await untilTrue(`the API server on ${lost.name}`, async () => (await ask()) === 'ok', { everyMs: 2000 });
     }
     expect(await names()).toEqual(three);
+    await expect.poll(() => findCutOffPods(kubectl), { timeout: 180_000 }).toEqual([]);
 
     await change({ 'KubeadmControlPlane spec.replicas': 1 });
     expect([await names(), await lab.findHolders(address)]).toEqual([[first], [firstHost]]);

@@ -19,8 +19,8 @@ export const heldByControlPlanes = (host: string): Edits => ({
 });
 
 /** Starts hosts that can install packages. `folder` gets their key, their list and the manifest. */
-export async function startHomeLab(folder: string, options: { readonly count: number; readonly label: string }) {
-  const { hosts, user, key, remove } = await startTestHosts(options);
+export async function startHomeLab(folder: string, options: Parameters<typeof startTestHosts>[0]) {
+  const { hosts, user, key, remove, changeRouter } = await startTestHosts(options);
   const [keyFile, list, manifest] = [join(folder, 'owner-key'), join(folder, 'hosts.csv'), join(folder, 'lab.yaml')];
   await writeFile(keyFile, key.privateKey, { mode: 0o600 });
   await writeFile(
@@ -34,6 +34,8 @@ export async function startHomeLab(folder: string, options: { readonly count: nu
   }
   return {
     hosts,
+    key,
+    changeRouter,
     importHosts: ['host', 'import', '-f', list, '--trust-on-first-use'],
     freeAddress: (last: number): string => hosts[0]?.address.replace(/\d+$/, String(last)) ?? '',
     /** Writes a generated manifest with these changes and further documents, and returns the arguments that apply it. */

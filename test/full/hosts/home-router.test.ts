@@ -31,8 +31,9 @@ async function apply(version: string): Promise<void> {
 
 beforeAll(async () => {
   lab = await startHomeLab(installed().home.root, { count: 3, label: 'home-router' });
-  await onAll(`ip address change $(ip -4 -o address show eth0 | awk '{print $4}') dev eth0 valid_lft 86400 preferred_lft 86400
-    mkdir -p /var/lib/slipway/store /var/lib/slipway/upgrade; mount --bind /var/lib/slipway /var/lib/slipway; mount -o remount,bind,noexec /var/lib/slipway`);
+  await onAll(
+    `mkdir -p /var/lib/slipway/store /var/lib/slipway/upgrade; mount --bind /var/lib/slipway /var/lib/slipway; mount -o remount,bind,noexec /var/lib/slipway`,
+  );
   const aliases = lab.hosts.map(({ address }, index) => `Host ${names[index]}\nHostName ${address}\n`).join('');
   const common = `Host *\nUser lender\nIdentityFile ${at('owner-key')}\nUserKnownHostsFile ${at('known')}\nStrictHostKeyChecking accept-new\n`;
   await writeFile(at('ssh-config'), aliases + common);

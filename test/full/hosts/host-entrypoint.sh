@@ -45,4 +45,8 @@ for path in /sys/class/dmi/id/product_uuid /sys/devices/virtual/dmi/id/product_u
 done
 # The engine's resolver is on the loopback, which means something else in a Pod; names from outside are not needed.
 echo "nameserver $(ip -4 route show default | awk '{ print $3; exit }')" >/etc/resolv.conf
+# The address is a lease, as from a router. flannel prefers a permanent one, such as the endpoint's.
+ip -4 -o address show scope global | while read -r _ link _ address _; do
+  ip address change "$address" dev "$link" valid_lft 864000 preferred_lft 864000
+done
 exec /sbin/init

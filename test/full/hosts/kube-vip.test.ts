@@ -10,6 +10,7 @@ import { untilTrue } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { writeSequence } from '../../e2e/harness/write-sequence.ts';
 import { startTestHosts } from './test-hosts.ts';
+import { findCutOffPods } from './pod-traffic.ts';
 
 const installed = useInstallation('kube-vip');
 const image = 'ghcr.io/kube-vip/kube-vip:v1.2.3';
@@ -75,6 +76,7 @@ test('a kube-vip Pod in files serves the endpoint while the cluster is created, 
     note(await succeed(['apply', '-f', manifest, '--yes']));
     expect((await getNodes(await kubectlFor(installation, cluster))).map(isReady)).toEqual(Array(replicas).fill(true));
     expect(await findHolders()).toHaveLength(1);
+    expect(await findCutOffPods(await kubectlFor(installation, cluster))).toEqual([]);
   };
 
   await apply(1);

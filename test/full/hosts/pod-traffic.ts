@@ -2,11 +2,10 @@ import { probeImage } from '../../../api/versions.mjs';
 import type { Kubectl } from '../../e2e/harness/kubectl.ts';
 import { getNodes } from '../../e2e/harness/kubectl.ts';
 
-/** Starts a Pod on each Node that has none yet, and returns the pairs of them that do not reach each other. */
+/** Starts a Pod on each Node, and returns the pairs of them that do not reach each other. */
 export async function findCutOffPods(kubectl: Kubectl): Promise<readonly string[]> {
   const nodes = (await getNodes(kubectl)).map(({ metadata }) => metadata.name);
-  const present = await kubectl('get', 'pods', '-l', 'app=traffic', '-o', 'name');
-  for (const nodeName of nodes.filter((name) => !present.includes(name))) {
+  for (const nodeName of nodes) {
     const overrides = JSON.stringify({ spec: { nodeName, terminationGracePeriodSeconds: 1, tolerations: [{ operator: 'Exists' }] } });
     await kubectl('run', nodeName, `--image=${probeImage}`, '--labels=app=traffic', `--overrides=${overrides}`);
   }
@@ -20,5 +19,7 @@ export async function findCutOffPods(kubectl: Kubectl): Promise<readonly string[
       ),
     ),
   );
-  return (await Promise.all(tries)).flat();
+  const cutOff = (await Promise.all(tries)).flat();
+  await kubectl('delete', 'pods', '-l', 'app=traffic');
+  return cutOff;
 }

@@ -14,6 +14,8 @@ import { heldByControlPlanes, startHomeLab } from './home-lab.ts';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { createHmac } from 'node:crypto';
+import { loseInstallation } from '../../e2e/harness/lose-installation.ts';
+import { findCutOffPods } from './pod-traffic.ts';
 
 /** The day after a leak, on three hosts with none to spare. The tests build on each other. */
 
@@ -138,25 +140,24 @@ const untilSaid = (text: RegExp) =>
 const readClients = () => kubectl('-n', 'kube-system', 'logs', '-l', 'app=client', '--tail=3');
 const everyKey = ['ca', 'etcdCa', 'frontProxyCa', 'serviceAccount', 'ssh'];
 
-async function killWorker(): Promise<void> {
+/** Waits for a phase, kills the worker, and cuts the power of a host that the phase has not reached. */
+async function disturb(phase: string): Promise<void> {
+  await untilPhase(phase);
   await killProcess(requireProcess(installed().home, 'worker'));
+  const behind = (await readMarks()).findLastIndex((mark) => !mark.includes(` ${phase}`));
+  const host = docker.getContainer(lab.hosts.at(behind)?.name ?? '');
+  await host.stop({ t: 0 });
   await installed().up();
+  await untilSaid(/does not answer|stopped|NotReady/);
+  await host.start();
 }
 
-test('all keys are replaced under writes, although the worker is killed in each phase and a host loses its power', slowly, async () => {
+test('all keys are replaced under writes, although in each phase the worker is killed and a host loses its power', slowly, async () => {
   expect(await findOpen()).toEqual(everyKey);
   const writer = writeSequence(at(`${cluster}.kubeconfig`), { pauseMs: 200 });
   onTestFinished(writer.abort);
   await installed().succeed([...(await write({ all: 1 })), '--detach']);
-  for (const phase of ['trust', 'use', 'renew']) {
-    await untilPhase(phase);
-    await killWorker();
-    if (phase !== 'use') continue;
-    const host = docker.getContainer(lab.hosts[(await readMarks()).findIndex((mark) => !mark.includes(phase))]?.name ?? '');
-    await host.stop({ t: 0 });
-    await untilSaid(/does not answer|stopped|NotReady/);
-    await host.start();
-  }
+  for (const phase of ['trust', 'use', 'renew']) await disturb(phase);
   await untilSaid(/--gate old-keys/);
   const said = await describe();
   note(said);
@@ -181,14 +182,13 @@ test('all keys are replaced under writes, although the worker is killed in each 
   const second = writeSequence(at(`${cluster}.kubeconfig`), { pauseMs: 200, label: 'second' });
   onTestFinished(second.abort);
   await installed().succeed(['approve', 'cluster', cluster, '--gate', 'old-keys', '--reason', 'all have new kubeconfigs']);
-  await untilPhase('distrust');
-  await killWorker();
+  await disturb('distrust');
   await installed().succeed(['watch', 'cluster', cluster]);
 
   note(`longest gap in the last phase ${Math.round(second.longestGapMs())} ms`);
   expect([first.lost, (await second.stop()).lost, await listMachines(), await findOpen()]).toEqual([[], [], machines, []]);
   await expect.poll(readClients, { timeout: 30_000, interval: 1000 }).toBe('ok\n'.repeat(6));
-  expect((await getNodes(kubectl)).map(isReady)).toEqual([true, true, true]);
+  expect([(await getNodes(kubectl)).map(isReady), await findCutOffPods(kubectl)]).toEqual([[true, true, true], []]);
   await expectOnlyNewKeys();
 });
 
@@ -227,4 +227,13 @@ test('a recovery from the older backup keeps the new keys', slowly, async () => 
   kubectl = await kubectlFor(installed(), cluster);
   expect(await findOpen()).toEqual([]);
   await expectOnlyNewKeys();
+});
+
+test('if the store is lost too, the recovery says that the old keys count again', slowly, async () => {
+  const { installation, key } = await loseInstallation(installed());
+  const recovered = await installation.run(['recover', `cluster/${cluster}`, '--backup', backup, '--key', key, '--yes']);
+  note(recovered.stdout + recovered.stderr);
+  expect([recovered.code, recovered.stdout + recovered.stderr]).toEqual([0, expect.stringContaining('the old ones count again')]);
+  kubectl = await kubectlFor(installation, cluster);
+  expect([await findOpen(), (await getNodes(kubectl)).map(isReady)]).toEqual([everyKey, [true, true, true]]);
 });

@@ -25,8 +25,8 @@ const installed = useInstallation('runtime');
 const slowly = { timeout: 40 * 60_000 };
 const clusters = { 'e2e-runtime-staging': 1, 'e2e-runtime-prod': 0 };
 const [staging = '', prod = ''] = Object.keys(clusters);
-/** A containerd that is newer than Slipway, and a runc that is older. */
-const named = { containerd: 'v2.4.2', runc: 'v1.5.2' };
+/** A containerd that is newer than Slipway, and a runc and CNI plugins that are older. */
+const named = { containerd: 'v2.4.2', runc: 'v1.5.2', cniPlugins: 'v1.9.1' };
 const defaults = { containerd: versions.containerd, runc: versions.runc, cniPlugins: versions.cniPlugins };
 const architecture = platformOf('linux').replace('linux-', '');
 let lab: Awaited<ReturnType<typeof startHomeLab>>;
@@ -187,7 +187,7 @@ test("the releases and the owner's settings survive an upgrade, and a new Machin
 });
 
 test("`default` goes back to Slipway's release", slowly, async () => {
-  await installed().succeed(await write({ runc: 'default' }, versions.kubernetes));
+  await installed().succeed(await write({ runc: 'default', cniPlugins: 'default' }, versions.kubernetes));
   await expectRunning({ containerd: named.containerd });
   expect(await describe(prod)).not.toContain('SoftwareCurrent');
 });

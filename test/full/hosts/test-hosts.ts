@@ -24,6 +24,8 @@ export type TestHosts = {
   readonly network: string;
   /** Gives the host an empty disk with a new system, and so a new host key. */
   readonly reinstall: (name: string) => Promise<void>;
+  /** Reboots the hosts in another network, as after a change of the router. Returns them with their new addresses. */
+  readonly changeRouter: () => Promise<readonly TestHost[]>;
   readonly remove: () => Promise<void>;
 };
 
@@ -86,6 +88,7 @@ export async function startTestHosts({
   };
   const hosts = await Promise.all(Array.from({ length: count }, start));
   await Promise.all(hosts.map(untilAnswers));
+  const networks = [network];
   return {
     hosts,
     user: 'lender',
@@ -100,9 +103,24 @@ export async function startTestHosts({
         ),
       );
     },
+    async changeRouter() {
+      const next = await createNetwork({ Name: `${id}-${networks.length}`, Labels: labels });
+      const former = networks.at(-1);
+      networks.push(next.network);
+      const move = async ({ name }: TestHost, index: number): Promise<TestHost> => {
+        const moved = { name, address: next.gateway.replace(/\d+$/, String(index + 12)) };
+        await docker.getContainer(name).stop({ t: 0 });
+        await former?.disconnect({ Container: name });
+        await next.network.connect({ Container: name, EndpointConfig: { IPAMConfig: { IPv4Address: moved.address } } });
+        await docker.getContainer(name).start();
+        await untilAnswers(moved);
+        return moved;
+      };
+      return Promise.all(hosts.map(move));
+    },
     async remove() {
       await Promise.all(hosts.map(({ name }) => docker.getContainer(name).remove({ force: true, v: true })));
-      await network.remove();
+      await Promise.all(networks.map((each) => each.remove()));
     },
   };
 }

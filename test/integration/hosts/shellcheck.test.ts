@@ -125,7 +125,12 @@ const rendered = {
   takeSnapshotScript: takeSnapshotScript({ id, files: ['/etc/kubernetes/admin.conf'] }),
   tryAddressScript: balancer.tryAddressScript({ address, port: 6443 }),
   unpackScript: unpackScript({ id }),
-  upgradeScript: upgradeScript({ part: 'node', version: 'v1.34.4', node: nodeOptions(cluster, controlPlane) }),
+  upgradeScript: upgradeScript({
+    part: 'node',
+    version: 'v1.34.4',
+    node: nodeOptions(cluster, controlPlane),
+    controlPlane: { desired: cluster, machine: controlPlane },
+  }),
   waitForReloadScript: waitForReloadScript({ server: `https://${address}:6443`, path: '/etc/file.yaml', controller: 'encryption' }),
 };
 

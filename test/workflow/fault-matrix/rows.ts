@@ -143,6 +143,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   surveyCluster: recovering,
   resetForReuse: recovering,
   markNodeNotReady: recovering,
+  pauseControlPlanes: backedUp,
   removeFormerData: recovering,
   uploadConfig: { in: ['rollouts'] },
   stageSoftware: { in: ['rollouts'] },
