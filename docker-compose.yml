@@ -389,8 +389,10 @@ services:
 
 configs:
   temporal-dynamic-config:
-    # Without this, anybody could join the gossip of a closed server's services. An open server has no certificate, and ignores it.
-    content: 'system.enableRingpopTLS: [{ value: true }]'
+    content: |
+      # Keeps others out of the gossip of a closed server's services. An open server has no certificate, and would not start with it.
+      ${SLIPWAY_CLOSED:+system.enableRingpopTLS:}
+      ${SLIPWAY_CLOSED:+- value: true}
   # The image's own configuration cannot ask for a certificate between the services and for a token from clients.
   temporal-closed-config:
     content: |
