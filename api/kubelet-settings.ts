@@ -47,3 +47,12 @@ export const KUBELET_FLAGS: Texts = {
 /** Advice for a setting of the kubelet that the field kubeletConfiguration does not have. */
 export const KUBELET_DROP_IN =
   'add a KubeletConfiguration with its apiVersion and kind to files, with a path such as /etc/kubernetes/kubelet.conf.d/50-own.conf';
+
+/** Matches the fields after whose change a kubelet that has run does not start again. */
+const FIXED_KUBELET_FIELD = /\b(cpu|memory)ManagerPolicy\b/;
+
+/** Returns advice for such a field. Slipway sees its change only in an argument, because it does not read files. */
+export function adviseFixedField(text: string): string | undefined {
+  const [, manager] = FIXED_KUBELET_FIELD.exec(text) ?? [];
+  return manager && `set ${manager}-manager-policy in kubeletExtraArgs instead: Slipway then replaces the Machines when it changes`;
+}

@@ -15,7 +15,7 @@ import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
 import type { ServerTools } from '../activities/backup-server/serve-backup.ts';
 
 export async function composeBackups(config: DestinationConfig, client: Client, store: Store, box: SecretBox) {
-  const destination = await createDestination(config);
+  const destination = await createDestination(config, store);
   const schedules = createBackupSchedules({
     client,
     start: {
@@ -29,8 +29,8 @@ export async function composeBackups(config: DestinationConfig, client: Client, 
   return { destination, catalog: createBackupCatalog(destination), keys: createBackupKeys({ store, box, now: Date.now }), schedules };
 }
 
-async function createDestination(config: DestinationConfig): Promise<BackupDestination> {
-  if (config.kind !== 's3') return createDirectoryDestination(config);
+async function createDestination(config: DestinationConfig, store: Store): Promise<BackupDestination> {
+  if (config.kind !== 's3') return createDirectoryDestination({ ...config, store });
   // Imports the S3 destination only if backups go to a bucket, because the AWS SDK takes much memory.
   const { createS3Destination } = await import('../activities/backup/s3-destination.ts');
   return createS3Destination(config);

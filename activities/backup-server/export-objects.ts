@@ -1,6 +1,11 @@
 import { fieldOf, keyOf, type ApiResource, type ReadReport, type StoredObject } from '../../domain/backup/objects/api-resource.ts';
-import { hasRun } from '../../domain/backup/objects/made-by-controllers.ts';
-import { isSelected, type ObjectSelection, selectResources } from '../../domain/backup/objects/select-objects.ts';
+import {
+  type ObjectSelection,
+  selectResources,
+  findOmission,
+  summarizeOmissions,
+  type Omission,
+} from '../../domain/backup/objects/select-objects.ts';
 import { discover, listObjects, listPath, type Api } from '../kubernetes/read-api.ts';
 import { stringifyExactly } from '../../api/exact-json.ts';
 import type { ServedBackup } from './serve-backup.ts';
@@ -34,14 +39,17 @@ export async function exportObjects(reading: Reading): Promise<ReadReport> {
   const { served, selection, write } = reading;
   const { selected, notes } = requireResources(await discover(served), selection);
   const decided = new Set<string>();
+  const omitted: Omission[] = [];
   let volumes: Awaited<ReturnType<typeof readVolumes>> | undefined;
 
   const prepare = async (resource: ApiResource, object: StoredObject): Promise<readonly StoredObject[]> => {
-    if (!isSelected(resource, object, selection) || (resource.name === 'persistentvolumes' && decided.has(object.metadata.name))) return [];
-    if (hasRun(resource, object) && selection.all !== true) {
-      notes.push(`${object.kind} ${keyOf(object)} is left out, because it has ended and would run again; --all includes it`);
+    if (resource.name === 'persistentvolumes' && decided.has(object.metadata.name)) return [];
+    const omission = findOmission(resource, object, selection);
+    if (omission !== undefined) {
+      omitted.push(omission);
       return [];
     }
+    if (object['type'] === 'kubernetes.io/service-account-token') notes.push(`Secret ${keyOf(object)} gets a new token`);
     const facts = resource.name === 'persistentvolumeclaims' ? (volumes ??= await readVolumes(reading))(object) : undefined;
     if (facts === undefined) return [toApplicable(object)];
     const { action, reasons } = decideVolume(facts);
@@ -58,7 +66,7 @@ export async function exportObjects(reading: Reading): Promise<ReadReport> {
       for (const each of prepared) await write(`${stringifyExactly(each)}\n`);
     }
   });
-  return { objects, unread, notes };
+  return { objects, unread, notes: [...notes, ...summarizeOmissions(omitted, selection)] };
 }
 
 /** Returns a function that finds the facts about a claim's volume. An export needs no living cluster: without one, it frees no volume. */

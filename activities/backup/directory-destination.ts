@@ -1,6 +1,6 @@
-import { randomUUID } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rm, stat, statfs } from 'node:fs/promises';
+import { randomUUID, hash } from 'node:crypto';
+import { createReadStream, existsSync } from 'node:fs';
+import { mkdir, open, readdir, rm, stat, statfs, appendFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { BackupDestination, StoredObject } from '../seams/backup-destination.ts';
 import { hasCode, ifExists, linkNew } from '../store/atomic-files.ts';
@@ -10,6 +10,8 @@ import {
   BackupDestinationMissingError,
   BackupDestinationUnreachableError,
 } from './errors.ts';
+import type { Store } from '../seams/store.ts';
+import { quote } from '../../domain/kubeadm/quote.ts';
 
 /**
  * Folder for incomplete files. It is on the same file system, so that a finished file can be linked into place, and is
@@ -17,19 +19,32 @@ import {
  */
 const INCOMPLETE = '.incomplete';
 
+/** An empty file by which Slipway tells the directory with its backups from the mount point below it. */
+const MARK = '.slipway-backups';
+
 /** Linux's numbers for NFS, CIFS, SMB2, Ceph, 9p, and FUSE, which sshfs, rclone and virtiofs use. */
 const remoteFileSystems = [0x69_69, 0xff_53_4d_42, 0xfe_53_4d_42, 0xc3_64_00, 0x1_02_19_97, 0x65_73_55_46];
 
 /** Stores backups in a directory, with mode 0700 for folders and 0600 for files. */
-export function createDirectoryDestination(options: { readonly path: string; readonly create: boolean }): BackupDestination {
+export function createDirectoryDestination(options: {
+  readonly path: string;
+  readonly create: boolean;
+  /** Remembers that the directory has had its mark. */
+  readonly store?: Pick<Store, 'get' | 'createIfAbsent'>;
+}): BackupDestination {
   const root = options.path;
   const pathOf = (key: string): string => join(root, ...key.split('/'));
   const guard = <T>(action: string, work: () => Promise<T>): Promise<T> =>
     work().catch((error: unknown) => Promise.reject(describe(root, action, error)));
 
+  const markKey = `backup-destinations/${hash('sha256', root)}`;
   const requireRoot = async (): Promise<void> => {
-    if (options.create) await mkdir(root, { recursive: true, mode: 0o700 });
-    else await stat(root);
+    if (options.create) return void (await mkdir(root, { recursive: true, mode: 0o700 }));
+    await stat(root);
+    if (existsSync(pathOf(MARK)) || (await options.store?.get(markKey)) === undefined) return;
+    throw new BackupDestinationMissingError(
+      `${root} is not the directory that has had this installation's backups: it lacks the file ${MARK}. Nothing was written there. Mount the disk. If it is a new disk, run: touch ${quote(pathOf(MARK))}`,
+    );
   };
   const prepare = async (): Promise<void> => {
     await requireRoot();
@@ -39,6 +54,9 @@ export function createDirectoryDestination(options: { readonly path: string; rea
     } catch (error) {
       if (!hasCode(error, 'EEXIST')) throw error;
     }
+    if (options.create || options.store === undefined) return;
+    await appendFile(pathOf(MARK), '', { flush: true });
+    await options.store.createIfAbsent(markKey, Buffer.from(root));
   };
 
   return {
@@ -132,7 +150,7 @@ async function listFiles(root: string, prefix: string, above: readonly string[] 
   const found = await Promise.all(
     names.map(async (name): Promise<readonly StoredObject[]> => {
       const key = `${prefix}${name}`;
-      if (name === INCOMPLETE) return [];
+      if (name === INCOMPLETE || name === MARK) return [];
       const file = await stat(join(root, key)).catch(() => undefined);
       if (file?.isDirectory() === true) return listFiles(root, `${key}/`, [...above, id]);
       return file?.isFile() === true ? [{ key, bytes: file.size }] : [];

@@ -9,7 +9,7 @@ import { restoredExitCode, settingsPaths } from '../../domain/kubeadm/settings-s
 import { startupProbePatches } from '../../domain/kubeadm/static-pods.ts';
 import { longestWaitSeconds } from '../../domain/kubeadm/time-limits.ts';
 import { nodeOptions } from '../../domain/kubeadm/upgrade-scripts.ts';
-import type { InPlacePart } from '../../domain/rollout/template-parts.ts';
+import { type InPlacePart, goesWithManifest } from '../../domain/rollout/template-parts.ts';
 import { findOwner } from '../../domain/state/owner.ts';
 import type { RemoteFile } from '../seams/command-runner.ts';
 import { safeguardFiles, type BootstrapDataSources } from './bootstrap-data.ts';
@@ -50,9 +50,8 @@ export function createSettingsActivities({ bootstrapper, secrets }: Pick<Bootstr
       const request = { ...task, ...commandOf(task, await bootstrapper.hasRunInit(target, signal)) };
       const files = await changedFiles(request);
       const written = files.map(({ path }) => path);
-      // A file elsewhere stays when it leaves the manifest, because it may have replaced one that the system needs.
       const removed = [
-        ...changed.filter((part) => part.startsWith('/etc/kubernetes/') || (part.startsWith('/') && part.includes('kubelet'))),
+        ...changed.filter(goesWithManifest),
         ...(changed.includes('kubelet') ? [dropInPath(request.registration)] : []),
       ].filter((path) => !written.includes(path));
       const forKubeadm = [

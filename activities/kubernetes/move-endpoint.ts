@@ -1,13 +1,14 @@
-import type { V1DaemonSet, V1Deployment, V1StatefulSet } from '@kubernetes/client-node';
+import { type V1DaemonSet, type V1Deployment, type V1StatefulSet, type V1ObjectMeta } from '@kubernetes/client-node';
 import { moveKubeconfig, moveClusterConfiguration } from '../../domain/kubeadm/move-kubeconfig.ts';
 import { urlAddress } from '../../domain/network/reach.ts';
-import { moveContainers, type PodTemplateSpec } from '../../domain/recovery/move-containers.ts';
+import { moveContainers, type PodTemplateSpec, listConfigMaps, moveEntries } from '../../domain/recovery/move-containers.ts';
 import type { EndpointMove } from '../seams/workload-cluster.ts';
 import type { ApiClients } from './api-client.ts';
 import { distrustOldKeys } from './distrust-old-keys.ts';
 import { ifThere } from './errors.ts';
 import { listAll } from './list-all.ts';
 import { nameOf, type PlainObject } from './object-api.ts';
+import { defined } from '../../api/defined.ts';
 
 const kubeProxy = { name: 'kube-proxy', namespace: 'kube-system' };
 const configMaps = [
@@ -35,16 +36,35 @@ export async function moveEndpoint(clients: ApiClients, move: EndpointMove, sign
   await restartKubeProxy(clients, move, signal);
   const [from, to] = [urlAddress(move.from), urlAddress(move.to)];
   for (const { workload, kind } of await listWorkloads(clients, signal)) {
-    const spec: PodTemplateSpec = workload.spec?.template.spec ?? {};
+    const [spec, metadata]: [PodTemplateSpec, V1ObjectMeta | undefined] = [workload.spec?.template.spec ?? {}, workload.metadata];
     const moved = moveContainers(spec, { from: from.host, to: to.host, ...(from.port === to.port ? {} : { port: to.port }) });
-    if (moved !== undefined) {
-      await patch(
-        clients,
-        { apiVersion: 'apps/v1', kind, metadata: nameOf(workload.metadata), spec: { template: { spec: moved } } },
-        signal,
-      );
+    let isOutdated = false;
+    for (const name of new Set(listConfigMaps(spec))) {
+      if (await moveConfigMap(clients, { name, namespace: metadata?.namespace ?? '' }, move, signal)) isOutdated = true;
     }
+    const restart = isOutdated && workload.spec?.template.metadata?.annotations?.[movedAnnotation] !== move.to;
+    if (moved === undefined && !restart) continue;
+    const template = { ...defined({ spec: moved }), ...(restart && { metadata: { annotations: { [movedAnnotation]: move.to } } }) };
+    await patch(clients, { apiVersion: 'apps/v1', kind, metadata: nameOf(metadata), spec: { template } }, signal);
   }
+}
+
+/** Returns true if the ConfigMap has got the new address, now or in an earlier attempt. */
+async function moveConfigMap(
+  clients: ApiClients,
+  place: typeof kubeProxy,
+  { from, to }: EndpointMove,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const found = await ifThere(clients.core(signal).readNamespacedConfigMap(place));
+  const data = found?.immutable === true ? {} : moveEntries(found?.data ?? {}, urlAddress(from), urlAddress(to));
+  if (Object.keys(data).length === 0) return found?.metadata?.annotations?.[movedAnnotation] === to;
+  await patch(
+    clients,
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...place, annotations: { [movedAnnotation]: to } }, data },
+    signal,
+  );
+  return true;
 }
 
 async function restartKubeProxy(clients: ApiClients, { to }: EndpointMove, signal: AbortSignal): Promise<void> {

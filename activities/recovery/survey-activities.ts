@@ -13,13 +13,14 @@ import { cancellationSignal } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { ObservedMachine } from '../seams/machines.ts';
-import { HostKeyChangedError, SshError } from '../ssh/errors.ts';
+import { HostKeyChangedError, SshError, SshAuthenticationError } from '../ssh/errors.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { createObserver } from '../watch/observer.ts';
 import { countFreeHosts } from '../watch/plan-activities.ts';
 import { toCluster, withRoutes } from '../runtime/placement.ts';
 import type { NewAddresses } from '../../domain/recovery/moved-hosts.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import { keyFiles } from '../../domain/kubeadm/key-scripts.ts';
 
 /** Timeout for the API's first answer. A cluster that needs a recovery often gives none. */
 const apiPatienceMs = 3000;
@@ -31,17 +32,31 @@ type SurveyRequest = ClusterScope &
     readonly hosts: HostRequests;
     /** Number of control planes that must answer for the volumes to be read. Undefined: they are not read. */
     readonly quorum?: number;
+    readonly isLost?: true;
   };
 
-export function createSurveyActivities({ provider, bootstrapper, workload, now }: Services) {
-  const hasOtherKey = (cluster: ClusterIdentity, found: ObservedMachine): Promise<boolean> =>
-    bootstrapper
-      .readSize(sshTarget({ cluster, machine: { ...found, name: found.machine, uid: found.machineUid } }), cancellationSignal())
-      .then(
-        () => false,
-        // The reset installs the cluster's key, which a new system lacks, and reports any other failure.
-        (error: unknown) => error instanceof HostKeyChangedError,
+const targetOf = (cluster: ClusterIdentity, found: ObservedMachine) =>
+  sshTarget({ cluster, machine: { ...found, name: found.machine, uid: found.machineUid } });
+
+export function createSurveyActivities({ provider, bootstrapper, workload, runner, secrets, now }: Services) {
+  const hasOtherKeys = async (cluster: ClusterIdentity, controlPlanes: readonly ObservedMachine[]): Promise<boolean> => {
+    const { ca, serviceAccount } = await secrets.loadPki(cluster.uid);
+    const lines = [ca.certificatePem, serviceAccount.publicKeyPem].map((pem) => pem.split('\n')[2] ?? '');
+    const script = `cat ${keyFiles.ca[0]} ${keyFiles.serviceAccount[0]}`;
+    const differs = (found: ObservedMachine): Promise<boolean> =>
+      runner.run(targetOf(cluster, found), script, { signal: cancellationSignal(), timeoutMs: 10_000 }).then(
+        ({ exitCode, stdout }) => exitCode === 0 && !lines.every((line) => stdout.includes(line)),
+        (error: unknown) => error instanceof SshAuthenticationError,
       );
+    return (await Promise.all(controlPlanes.filter(({ ssh }) => ssh !== undefined).map(differs))).includes(true);
+  };
+
+  const hasOtherHostKey = (cluster: ClusterIdentity, found: ObservedMachine): Promise<boolean> =>
+    bootstrapper.readSize(targetOf(cluster, found), cancellationSignal()).then(
+      () => false,
+      // The reset installs the cluster's key, which a new system lacks, and reports any other failure.
+      (error: unknown) => error instanceof HostKeyChangedError,
+    );
 
   const lookAtEndpoint = async (scope: SurveyRequest): Promise<Pick<RecoverySurvey, 'lacksEndpoint' | 'isEndpointDown'>> => {
     const { cluster, allocation, endpoint: { host = allocation.loadBalancerAddress } = {} } = scope;
@@ -84,7 +99,7 @@ export function createSurveyActivities({ provider, bootstrapper, workload, now }
       const running = found.filter(({ state, unknown }) => state === 'running' && unknown === undefined);
       const controlPlanes = controlPlanesOf(running);
       const [otherKeys, inApi] = await Promise.all([
-        Promise.all(controlPlanes.map(async (each) => ((await hasOtherKey(cluster, each)) ? each.machine : []))),
+        Promise.all(controlPlanes.map(async (each) => ((await hasOtherHostKey(cluster, each)) ? each.machine : []))),
         controlPlanes.length < quorum ? {} : askApi(request),
       ]);
       return {
@@ -92,6 +107,7 @@ export function createSurveyActivities({ provider, bootstrapper, workload, now }
         ...withoutEmpty({ addresses: Object.fromEntries(found.flatMap((each) => (each.ssh ? [[each.machine, each.address]] : []))) }),
         ...defined({ endpoint: request.endpoint }),
         withOtherKey: otherKeys.flat(),
+        ...(request.isLost === true && (await hasOtherKeys(cluster, controlPlanes)) && { hasOtherKeys: true }),
         freeHosts,
         ...endpoint,
         ...inApi,

@@ -4,6 +4,7 @@ import { KUBE_PROXY_MODE_ANNOTATION } from '../annotations.ts';
 import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
 import { writeSeconds } from '../validation/durations.ts';
 import { seedOf, KEYS_PER_SEED } from '../rotate-keys.ts';
+import { NETWORK_ADDON_ANNOTATION } from '../network-addon.ts';
 
 /**
  * What a changed field does to an existing cluster.
@@ -23,6 +24,8 @@ export type Field = {
   readonly field: string;
   /** What a change of the field does to an existing cluster. Default: 'rollout'. */
   readonly effect?: ChangeEffect;
+  /** For an immutable field, the way to the change. For a recorded one, why a running cluster ignores it. */
+  readonly note?: string;
   /** Converts a value to the form that manifests use. Default: the value is shown unchanged. */
   readonly show?: (value: unknown) => unknown;
 };
@@ -30,7 +33,8 @@ export type Field = {
 const showTime = (value: unknown): unknown => (typeof value === 'number' ? new Date(value).toISOString() : value);
 const inSeconds = (value: unknown): unknown => (typeof value === 'number' ? value / 1000 : value);
 const showDuration = (value: unknown): unknown => (typeof value === 'number' ? writeSeconds(value / 1000) : value);
-const showAddon = (value: unknown): string => `${value === undefined ? 'without' : 'with'} a network add-on`;
+
+const FOR_NEW_MACHINES = 'running Machines ignore it, and only new ones get it';
 
 const NETWORK = 'spec.clusterNetwork';
 const CLOUD_ARGUMENT = ['kubeletExtraArgs', CLOUD_PROVIDER];
@@ -58,10 +62,16 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['endpoint', 'onControlPlanes'], kind: 'SSHCluster', field: 'spec.loadBalancer.onControlPlanes', effect: 'nodes' },
   { path: ['endpoint', 'ordered'], kind: 'SSHCluster', field: 'spec.loadBalancer', effect: 'immutable' },
   { path: ['endpoint'], kind: 'SSHCluster', field: 'spec.controlPlaneEndpoint', effect: 'nodes' },
-  { path: ['hostFailureDomains'], kind: 'SSHCluster', field: 'spec.failureDomains', effect: 'record' },
-  { path: ['failureDomains'], kind: 'DevCluster', field: 'spec.backend.docker.failureDomains', effect: 'record' },
+  { path: ['hostFailureDomains'], kind: 'SSHCluster', field: 'spec.failureDomains', effect: 'record', note: FOR_NEW_MACHINES },
+  { path: ['failureDomains'], kind: 'DevCluster', field: 'spec.backend.docker.failureDomains', effect: 'record', note: FOR_NEW_MACHINES },
   { path: ['pki'], kind: 'Secret', field: 'data', effect: 'immutable' },
-  { path: ['networkAddon'], kind: 'ClusterResourceSet', field: 'spec.resources', effect: 'immutable', show: showAddon },
+  {
+    path: ['networkAddon'],
+    field: `metadata.annotations[${NETWORK_ADDON_ANNOTATION}]`,
+    effect: 'immutable',
+    show: (addon) => addon ?? 'flannel',
+    note: 'neither that annotation nor a chart or ClusterResourceSet with a network can swap the network under running Pods. Create another cluster, and move the objects with slipway backup export',
+  },
   { path: ['backupSchedule'], kind: 'BackupSchedule', field: 'spec', effect: 'record' },
   { path: ['maintenanceSchedule'], kind: 'MaintenanceSchedule', field: 'spec', effect: 'record' },
   { path: ['remediation', 'nodeProblemDetector'], kind: 'RemediationPolicy', field: 'spec.nodeProblemDetector', effect: 'nodes' },
@@ -170,7 +180,7 @@ export const CONTROL_PLANE_FIELDS: readonly Field[] = [
   { path: ['replicas'], field: 'spec.replicas', effect: 'machines' },
   { path: ['version'], field: 'spec.version' },
   { path: ['machineMetadata'], field: 'spec.machineTemplate.metadata', effect: 'nodes' },
-  { path: ['machineNaming'], field: 'spec.machineNaming.template', effect: 'record' },
+  { path: ['machineNaming'], field: 'spec.machineNaming.template', effect: 'record', note: FOR_NEW_MACHINES },
   { path: ['taints'], field: 'spec.machineTemplate.spec.taints', effect: 'nodes' },
   { path: ['rollout', 'maxSurge'], field: 'spec.rollout.strategy.rollingUpdate.maxSurge', effect: 'record' },
   { path: ['rollout', 'after'], field: 'spec.rollout.after', effect: 'record', show: showTime },
@@ -181,8 +191,18 @@ export const CONTROL_PLANE_FIELDS: readonly Field[] = [
   { path: ['clusterConfiguration', 'etcd'], field: `${CONFIG}.clusterConfiguration.etcd.local` },
   { path: ['clusterConfiguration'], field: `${CONFIG}.clusterConfiguration` },
   { path: ['initNodeRegistration'], field: `${INIT}.nodeRegistration`, effect: 'record' },
-  { path: ['init'], field: INIT, effect: 'record' },
-  { path: ['joinNodeRegistration', ...CLOUD_ARGUMENT], field: `${JOIN}.nodeRegistration.${CLOUD_ARGUMENT.join('.')}`, effect: 'record' },
+  {
+    path: ['init'],
+    field: INIT,
+    effect: 'record',
+    note: 'kubeadm init has run, so a running cluster ignores it; no add-on is installed or removed',
+  },
+  {
+    path: ['joinNodeRegistration', ...CLOUD_ARGUMENT],
+    field: `${JOIN}.nodeRegistration.${CLOUD_ARGUMENT.join('.')}`,
+    effect: 'record',
+    note: FOR_NEW_MACHINES,
+  },
   { path: ['joinNodeRegistration'], field: `${JOIN}.nodeRegistration` },
   {
     path: ['join', 'timeouts', 'controlPlaneComponentHealthCheck'],
@@ -191,7 +211,7 @@ export const CONTROL_PLANE_FIELDS: readonly Field[] = [
   },
   { path: ['join'], field: JOIN },
   { path: ['bootstrap'], field: CONFIG },
-  { path: ['ntp'], field: `${CONFIG}.ntp`, effect: 'record' },
+  { path: ['ntp'], field: `${CONFIG}.ntp`, effect: 'record', note: FOR_NEW_MACHINES },
   { path: ['secretsKey'], kind: 'ClusterSafeguards', field: 'spec.secretsKey', effect: 'nodes', show: showSecretsKey },
   SAFEGUARDS,
 ];
@@ -209,7 +229,7 @@ export const DEPLOYMENT_FIELDS: readonly Field[] = [
   { path: ['replicas'], field: 'spec.replicas', effect: 'machines' },
   { path: ['version'], field: `${TEMPLATE}.version` },
   { path: ['machineMetadata'], field: 'spec.template.metadata', effect: 'nodes' },
-  { path: ['machineNaming'], field: 'spec.machineNaming.template', effect: 'record' },
+  { path: ['machineNaming'], field: 'spec.machineNaming.template', effect: 'record', note: FOR_NEW_MACHINES },
   { path: ['taints'], field: `${TEMPLATE}.taints`, effect: 'nodes' },
   { path: ['failureDomain'], field: `${TEMPLATE}.failureDomain` },
   { path: ['rollout', 'strategy'], field: 'spec.rollout.strategy.type', effect: 'record' },
@@ -226,6 +246,7 @@ export const DEPLOYMENT_FIELDS: readonly Field[] = [
     kind: 'KubeadmConfigTemplate',
     field: `${TEMPLATE}.joinConfiguration.nodeRegistration.${CLOUD_ARGUMENT.join('.')}`,
     effect: 'record',
+    note: FOR_NEW_MACHINES,
   },
   {
     path: ['nodeRegistration'],
@@ -234,6 +255,6 @@ export const DEPLOYMENT_FIELDS: readonly Field[] = [
   },
   { path: ['join'], kind: 'KubeadmConfigTemplate', field: `${TEMPLATE}.joinConfiguration` },
   { path: ['bootstrap'], kind: 'KubeadmConfigTemplate', field: TEMPLATE },
-  { path: ['ntp'], kind: 'KubeadmConfigTemplate', field: `${TEMPLATE}.ntp`, effect: 'record' },
+  { path: ['ntp'], kind: 'KubeadmConfigTemplate', field: `${TEMPLATE}.ntp`, effect: 'record', note: FOR_NEW_MACHINES },
   SAFEGUARDS,
 ];

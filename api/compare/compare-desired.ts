@@ -37,6 +37,8 @@ export type DesiredChange = {
   /** New value; undefined if the field is no longer set. */
   readonly to: unknown;
   readonly effect: ChangeEffect;
+  /** The way to a change that is refused, or why a running cluster ignores the change. */
+  readonly note?: string;
 };
 
 /**
@@ -209,7 +211,7 @@ const compareFields = (object: NamedObject, fields: readonly Field[], previous: 
   findDifferences(previous, next).map(({ path, from, to }) => {
     // A changed field that change-effects.ts does not list is shown by its internal path, so that no change is hidden.
     const known = fields.find((field) => field.path.every((part, index) => path[index] === part));
-    const { path: prefix, kind, field, effect = 'rollout', show = asItIs } = known ?? { path: [], field: '' };
+    const { path: prefix, kind, field, effect = 'rollout', note, show = asItIs } = known ?? { path: [], field: '' };
     const rest = path.slice(prefix.length).map((part) => (/^[\w-]+$/.test(part) ? `.${part}` : `[${part}]`));
     const owner = `${object.kind}/${object.name}`;
     const holder = kind === undefined ? owner : `${kind}(${owner})`;
@@ -219,6 +221,7 @@ const compareFields = (object: NamedObject, fields: readonly Field[], previous: 
       from: show(hideSecrets(from, path.at(-1))),
       to: show(hideSecrets(to, path.at(-1))),
       effect,
+      ...defined({ note }),
     };
   });
 
@@ -272,8 +275,13 @@ export function describeChange({ field, from, to }: DesiredChange): string {
   return `${field}: ${describeValue(from)} → ${describeValue(to)}`;
 }
 
-export function describeImpossible({ field, from, to }: DesiredChange): string {
-  return `${field} cannot be changed once the cluster exists (from ${describeValue(from)} to ${describeValue(to)}); keep the earlier value, or create another cluster`;
+export function describeImpossible({ field, from, to, note = 'keep the earlier value, or create another cluster' }: DesiredChange): string {
+  return `${field} cannot be changed once the cluster exists (from ${describeValue(from)} to ${describeValue(to)}); ${note}`;
+}
+
+/** Names the changed fields that a running cluster ignores. */
+export function warnOfIgnored(previous: DesiredCluster, next: DesiredCluster): readonly string[] {
+  return compareDesired(previous, next).flatMap(({ field, effect, note }) => (effect === 'record' && note ? `${field}: ${note}` : []));
 }
 
 export function describeValue(value: unknown): string {

@@ -17,6 +17,8 @@ export type ManifestDocument = {
   readonly locate: (path: Path) => Position;
   /** Returns the line and column of the key at a YAML path. */
   readonly locateKey: (path: Path) => Position;
+  /** Returns a scalar as the file has it. */
+  readonly spellingAt?: (path: Path) => string | undefined;
   /** Set if Slipway has derived the document from others. Returns where the person wrote the value at a path. */
   readonly originOf?: (path: Path) => Place;
   /** The `spec.topology` that an expanded Cluster had, with the defaults of its variables. */
@@ -96,7 +98,13 @@ const withNames = ({ document, path }: Place): Path =>
 export const showValueAt = (document: ManifestDocument, path: Path): string | undefined => {
   const [value, origin] = [valueAt(document, path), document.originOf?.(path)];
   const isSecretVariable = origin?.path.includes('variables') === true && showValue(withNames(origin), value) === HIDDEN;
-  return isSecretVariable ? HIDDEN : showValue(withNames({ document, path }), value);
+  const shown = isSecretVariable ? HIDDEN : showValue(withNames({ document, path }), value);
+  if (shown === HIDDEN || (typeof value !== 'number' && typeof value !== 'boolean')) return shown;
+  // YAML reads 1.10 as 1.1 and 0644 as 420, and rounds long numbers.
+  const written = origin ?? { document, path };
+  return (
+    (valueAt(written.document, written.path) === value ? written.document.spellingAt?.(written.path)?.slice(0, 80) : undefined) ?? shown
+  );
 };
 
 /** Returns a problem for the value at a path, with the file, object and field in which the person wrote it. */

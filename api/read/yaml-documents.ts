@@ -27,6 +27,7 @@ const splitList = (document: ManifestDocument): readonly ManifestDocument[] => {
       ...document,
       value: isMap(item) ? { ...inherited, ...item } : {},
       locate: (path) => document.locate(['items', index, ...path]),
+      spellingAt: (path) => document.spellingAt?.(['items', index, ...path]),
       locateKey: (path) => document.locateKey(['items', index, ...path]),
     }),
   );

@@ -14,7 +14,7 @@ export type Find = (offset: number, wrong: Wrong) => void;
 export type Budget = { nodes: number; readonly depth: number };
 
 /** Offsets in the YAML text of a value and of its key, and those of its nested values. */
-type Place = { readonly value: number; readonly key: number; readonly below: Places };
+type Place = { readonly value: number; readonly key: number; readonly below: Places; readonly text?: string | undefined };
 type Places = Map<string | number, Place>;
 
 /** Location of a YAML value: its path, the offset of its key, and the map in which the value's offsets are recorded. */
@@ -57,7 +57,7 @@ export const toValues = ({
   readonly find: Find;
   readonly warn: Find;
   readonly budget: Budget;
-}): { readonly value: unknown } & Pick<ManifestDocument, 'locate' | 'locateKey'> => {
+}): { readonly value: unknown } & Pick<ManifestDocument, 'locate' | 'locateKey' | 'spellingAt'> => {
   const root: Places = new Map();
   const anchors = new Map<string, unknown>();
 
@@ -124,7 +124,7 @@ export const toValues = ({
     if (!isAffordable(path, keyOffset)) return undefined;
     const offset = offsetOf(node) ?? keyOffset;
     const below: Places = new Map();
-    siblings.set(path.at(-1) ?? '', { value: offset, key: keyOffset, below });
+    siblings.set(path.at(-1) ?? '', { value: offset, key: keyOffset, below, text: isScalar(node) ? node.source : undefined });
     if (node === null || node === undefined) return null;
     if (isAlias(node)) {
       // Reports an alias without an anchor here, because the `yaml` package checks this only in its own conversion, which Slipway skips.
@@ -151,6 +151,7 @@ export const toValues = ({
   return {
     value,
     locate: (path) => positionOf(findPlace(root, path, 'value')),
+    spellingAt: (path) => path.reduce<Place | undefined>((place, part) => place?.below.get(part), root.get(''))?.text,
     locateKey: (path) => positionOf(findPlace(root, path, 'key')),
   };
 };

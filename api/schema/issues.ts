@@ -1,4 +1,4 @@
-import { KUBELET_DROP_IN } from '../kubelet-settings.ts';
+import { KUBELET_DROP_IN, adviseFixedField } from '../kubelet-settings.ts';
 import { newestRelease } from '../kubernetes-releases.mjs';
 import type { z } from 'zod';
 import { isMap, problemAt, showValueAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
@@ -69,7 +69,7 @@ const describeType = ({ expected, message }: Issue & { code: 'invalid_type' }, d
     expected === 'string' && (typeof value === 'number' || typeof value === 'boolean') && showValueAt(document, path) !== HIDDEN;
   return {
     message: `must be ${article}`,
-    expected: example ?? (isUnquoted ? `quote it: "${String(value)}"` : instruction),
+    expected: example ?? (isUnquoted ? `quote it: "${showValueAt(document, path)}"` : instruction),
   };
 };
 
@@ -129,8 +129,8 @@ const describeUnknown = (document: ManifestDocument, parent: Path, key: string, 
   const shown = isKnown ? key : showKey(parent, key);
   const choices = usable.length === 0 ? 'leave it out: nothing can be set here' : `use one of ${usable.join(', ')}`;
   const guess = nearest === undefined ? choices : `did you mean ${nearest}?`;
-  const advice =
-    parent.at(-1) === 'kubeletConfiguration' ? `for a field that kubeletConfiguration lacks, ${KUBELET_DROP_IN}; else ${guess}` : guess;
+  const ofKubelet = adviseFixedField(key) ?? `for a field that kubeletConfiguration lacks, ${KUBELET_DROP_IN}; else ${guess}`;
+  const advice = parent.at(-1) === 'kubeletConfiguration' ? ofKubelet : guess;
   const lookalike = findLookalike(key);
   const problem = problemAt(document, [...parent, key], {
     reason: 'Unknown field',

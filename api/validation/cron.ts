@@ -45,11 +45,17 @@ export const readCron = (text: string): { readonly cron: string; readonly timeZo
   return { cron: SHORT_FORMS.get(cron) ?? cron, ...defined({ timeZone }) };
 };
 
+/** Matches abbreviations, except those that the time zone database has as names with the rules that people expect. */
+const ABBREVIATION = /^(?!UTC|UCT|GMT|[CEMW]ET|HST|PRC|RO[CK])[A-Z]{3}$/i;
+
 /** Checks the name of a time zone. Refuses offsets such as "+01:00", because Temporal accepts only names. */
-export const checkTimeZone: Check<string> = (name) =>
-  /^[A-Za-z]/.test(name) && findTimeZone(name) !== undefined
-    ? undefined
-    : { message: 'is not the name of a time zone', expected: 'write one such as "Europe/Berlin" or "UTC"' };
+export const checkTimeZone: Check<string> = (name) => {
+  const expected = 'write one such as "Europe/Berlin" or "UTC"';
+  if (!/^[A-Za-z]/.test(name) || findTimeZone(name) === undefined) return { message: 'is not the name of a time zone', expected };
+  return ABBREVIATION.test(name)
+    ? { message: 'is an abbreviation, which may mean several places and has no summer time', expected }
+    : undefined;
+};
 
 /** Returns a time zone's name with the exact capitalisation that Temporal requires; undefined if there is no such zone. */
 export const findTimeZone = (name: string): string | undefined => {

@@ -1,7 +1,7 @@
 import { KUBE_PROXY_MODE_ANNOTATION } from '../annotations.ts';
 import { MACHINE_ARGUMENTS } from '../convert/bootstrap.ts';
 import { selectsMachine } from '../drain-rule.ts';
-import { KUBELET_FLAGS } from '../kubelet-settings.ts';
+import { KUBELET_FLAGS, adviseFixedField } from '../kubelet-settings.ts';
 import { selects } from '../label-selector.ts';
 import { argumentsAt, isMap, itemsAt, problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
@@ -50,6 +50,22 @@ const findImagesOfKind = ({ document }: Resource): readonly Warning[] =>
     .filter((path) => isImageOfKind(textAt(document, path) ?? ''))
     .map((path) => ({ path, wrong: notUsed("Machines get Slipway's machine image of their Kubernetes version instead") }));
 
+const FILES: readonly Path[] = [
+  ['spec', 'kubeadmConfigSpec', 'files'],
+  ['spec', 'template', 'spec', 'files'],
+];
+
+const findFixedKubeletFields = ({ document }: Resource): readonly Warning[] =>
+  FILES.flatMap((files) =>
+    itemsAt(document, files).flatMap((_file, index): readonly Warning[] => {
+      const [path = '', content = ''] = ['path', 'content'].map((field) => textAt(document, [...files, index, field]));
+      const expected = path.includes('kubelet') ? adviseFixedField(content) : undefined;
+      const message =
+        'a kubelet that has run does not start with another cpuManagerPolicy or memoryManagerPolicy, so a change in place fails';
+      return expected === undefined ? [] : [{ path: [...files, index, 'path'], wrong: { message, expected } }];
+    }),
+  );
+
 /** Returns warnings for valid settings that have no effect or are unwise. */
 export const findWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...findUnselected(resources),
@@ -70,6 +86,7 @@ export const findWarnings = (resources: readonly Resource[]): readonly ManifestP
       ...findSecrets(resource),
       ...findWrongUnits(resource),
       ...findImagesOfKind(resource),
+      ...findFixedKubeletFields(resource),
     ].map(({ path, wrong }) => problemAt(resource.document, path, wrong)),
   ),
 ];

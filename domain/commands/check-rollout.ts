@@ -3,7 +3,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { findObstacle } from '../rollout/upgrade-way.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
+import { type ClusterState, isInitialized } from '../state/cluster-state.ts';
 import { ownerOfControlPlane, type Owner } from '../state/owner.ts';
 import { mayChange, touches, withDesired } from './change-cluster.ts';
 import { checkStorage } from './check-storage.ts';
@@ -12,6 +12,7 @@ import { checkEncryption } from './settle-safeguards.ts';
 import { checkNetworkCharts } from '../helm/keep-network.ts';
 import { checkMove } from '../rollout/endpoint-move.ts';
 import { checkRotations } from '../rollout/rotate-keys.ts';
+import { checkAccess } from '../rollout/argument-effects.ts';
 
 /** Refuses to replace Machines if the cluster is not created yet or is being deleted. */
 export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {
@@ -31,7 +32,11 @@ export function mayReach(state: ClusterState, changes: readonly DesiredChange[],
   const against = noWayBackInPlace(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
   const unsafe =
-    checkEncryption(desired, state) ?? checkStorage(state, desired) ?? checkMove(state, desired) ?? checkRotations(state, desired);
+    checkEncryption(desired, state) ??
+    checkStorage(state, desired) ??
+    (isInitialized(state) ? checkAccess(state.desired, desired) : undefined) ??
+    checkMove(state, desired) ??
+    checkRotations(state, desired);
   if (unsafe !== undefined) return refuse('ChangeNotSupported', unsafe);
   const owner = ownerOfControlPlane(desired);
   const why = whyIrreplaceable(desired, owner);

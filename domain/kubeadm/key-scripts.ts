@@ -14,7 +14,7 @@ import { quote } from './quote.ts';
 
 const pki = '/etc/kubernetes/pki';
 /** Names the last phase that the Machine has finished. It lies where `kubeadm reset` deletes it. */
-const markPath = `${pki}/slipway-keys`;
+export const markPath = `${pki}/slipway-keys`;
 export const readKeyMarkScript = `cat ${markPath} 2>/dev/null || true`;
 
 /** Files that the activity stages, besides those of the authorities. The script moves them to their places. */
@@ -86,6 +86,7 @@ export function keyScript(change: KeyChange): string {
   const reissues = isOfControlPlane && phase === 'use' && names.some((name) => name !== 'ssh' && name !== 'serviceAccount');
   const issued = issuedCertificates.flatMap((name) => [`${pki}/${name}.crt`, `${pki}/${name}.key`]);
   return changeOrRestore(change, {
+    mayVoidTokens: true,
     restarted,
     touched: [...written, ...kubeconfigs, ...(isOfControlPlane ? [...issued, controllerManager, `${pki}/ca-signing.crt`] : [])],
     handsOver: isOfControlPlane,

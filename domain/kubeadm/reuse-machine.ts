@@ -6,6 +6,7 @@ import { killContainers, podNetworkUnit } from './scripts.ts';
 import { controlPlaneProcesses, waitUntilGone, endPause } from './stop-control-plane.ts';
 import { issuedCertificates } from './certificate-scripts.ts';
 import { staticPods } from '../rollout/template-parts.ts';
+import { markPath } from './key-scripts.ts';
 
 /** Folder with etcd's data and /etc/kubernetes as they were before each reset. */
 export const formerFolder = '/var/lib/slipway/former';
@@ -69,7 +70,9 @@ fi
 rm -rf /var/lib/etcd/restored
 cd /etc/kubernetes
 find manifests.stopped -name '*.yaml' -exec mv -f {} manifests/ \\; 2>/dev/null || true
-rm -f ${ofKubeadm.join(' ')}
+rm -f ${ofKubeadm.join(' ')} ${markPath}
+# The restored cluster may have another authority than the one that has signed these.
+rm -f /var/lib/kubelet/pki/kubelet-client-* /var/lib/kubelet/pki/kubelet-server-*
 rm -f ${kubeadmDonePath} ${bootstrapCompletePath}
 # A failed bootstrap puts this archive back. Its own would include the Pods' volumes.
 tar --create --file=${beforeKubeadmPath} --directory=/ etc/kubernetes

@@ -8,6 +8,7 @@ import {
   type InPlacePart,
   type StaticPod,
   isPath,
+  isStaticPodFile,
 } from '../rollout/template-parts.ts';
 import type { Machine } from '../state/machine.ts';
 import { findProcesses } from './certificate-scripts.ts';
@@ -17,6 +18,7 @@ import { bootstrapFolder, writtenFilesPath } from './paths.ts';
 import { makePrivate, privatePaths } from './private-files.ts';
 import { quote } from './quote.ts';
 import { defaultWaitSeconds, longestWaitSeconds } from './time-limits.ts';
+import { servingFunctions } from './still-serves.ts';
 
 export const settingsFolder = `${bootstrapFolder}/settings`;
 export const settingsPaths = {
@@ -44,7 +46,7 @@ export const manifestOf = (pod: StaticPod): string => `/etc/kubernetes/manifests
 const kubeletFiles = ['/var/lib/kubelet/config.yaml', '/var/lib/kubelet/kubeadm-flags.env'];
 
 /**
- * Returns the script that gives a running Machine other settings. If a program does not come back, the script itself puts the former files
+ * Returns the script that gives a running Machine other settings. If a program does not come back or the cluster no longer serves, the script itself puts the former files
  * back, because that must depend neither on the API nor on Slipway's worker.
  */
 export function settingsScript(request: SettingsChange): string {
@@ -91,6 +93,8 @@ type FileChange = {
   readonly findTouched?: string;
   /** True if the Machine first gives up the endpoint's address. */
   readonly handsOver: boolean;
+  /** True if the change may void what worked before, so that only the restarted programs are checked. */
+  readonly mayVoidTokens?: true;
   readonly notes?: readonly string[];
   readonly files: readonly string[];
   readonly whileDown?: readonly string[];
@@ -103,10 +107,14 @@ export function changeOrRestore(on: Pick<SettingsChange, 'desired' | 'machine'>,
   const { restarted, touched, handsOver, notes = [], files, whileDown = [], afterPutBack = [], afterwards, findTouched } = change;
   const pods = restarted.filter((name) => name !== 'kubelet');
   const ifRestarting = (...commands: readonly string[]): readonly string[] => (restarted.length === 0 ? [] : commands);
+  const isChecked = change.mayVoidTokens !== true;
+  const hasOwnPod = touched.some((path) => isStaticPodFile(path) && !pods.map(manifestOf).includes(path));
+  const stillServes = isChecked ? [`still_serves ${hasOwnPod ? 10 : 0}`] : [];
   return [
     'set -eu',
     `cd ${settingsFolder}; exec 9<.; flock 9`,
     fileFunctions,
+    ...(isChecked ? [servingFunctions(on), 'note_serving'] : []),
     ...ifRestarting(restartFunctions(on, pods), "trap 'systemctl start kubelet' EXIT"),
     ...(handsOver ? [handOverAddress] : []),
     // A kubelet that ran meanwhile could start a Pod with the former settings, which would then pass for the new one.
@@ -122,6 +130,7 @@ export function changeOrRestore(on: Pick<SettingsChange, 'desired' | 'machine'>,
     ...whileDown,
     ...makePrivate(privatePaths(on.desired)),
     ...ifRestarting('come_back'),
+    ...stillServes,
     ...afterwards,
     '); status=$?; set -e',
     'if [ "$status" != 0 ]; then',
@@ -130,6 +139,7 @@ export function changeOrRestore(on: Pick<SettingsChange, 'desired' | 'machine'>,
     'put_back',
     ...afterPutBack,
     ...ifRestarting('end_pods', 'come_back'),
+    ...stillServes,
     `status=${restoredExitCode}`,
     'fi',
     'while read -r path; do [ ! -e "$path" ] || sync "$path"; done <before/paths',

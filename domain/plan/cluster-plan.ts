@@ -44,7 +44,7 @@ export type ClusterPlan = Prediction & {
 /** Reasons of steps that a printed plan shows first, as warnings. */
 export const stepWarnings = {
   noReturn: 'point of no return: once kubeadm upgrade starts on this Machine, the upgrade cannot be undone',
-  apiRestarted: 'the API is interrupted while the only control plane restarts; Pods keep running',
+  apiRestarted: 'the API is interrupted while the only control plane restarts',
   apiInterrupted: 'a reboot of the only control plane interrupts the API',
 } as const;
 

@@ -37,7 +37,9 @@ export function acceptRecovery(
   const changed = new Map(
     [...dropped, ...layout.reused.map((machine) => reuse(machine, desired, now))].map((machine) => [machine.name, machine]),
   );
-  const reused = Object.fromEntries(layout.reused.map((machine) => [machine.name, { isNewNode: isNewNode(restorable, machine) }]));
+  const reused = Object.fromEntries(
+    layout.reused.map((machine) => [machine.name, { isNewNode: layout.hasOtherKeys ?? isNewNode(restorable, machine) }]),
+  );
   const calm = layout.reused.reduce((before, { name }) => {
     const remediation = remediationOf(before, name);
     return remediation === undefined ? before : endRemediation(before, remediation, { outcome: 'CalledOff', now });

@@ -22,6 +22,8 @@ export type RecoverySurvey = NewAddresses & {
   readonly answering: readonly (SshReach & { readonly name: string })[];
   /** Names of the Machines whose hosts show another host key than the inventory has. */
   readonly withOtherKey: readonly string[];
+  /** True if the Machines have other keys than the store, as after a rotation that a lost installation has made. */
+  readonly hasOtherKeys?: true;
   readonly freeHosts: FreeHosts;
   /** The data on the Machines. Undefined: the API does not answer. */
   readonly data?: readonly HeldData[];
@@ -39,7 +41,7 @@ export type RecoverySurvey = NewAddresses & {
 type Dropped = { readonly machine: Machine; readonly why: string; readonly claims: readonly string[] };
 
 /** What a recovery does with the Machines. All others stay as they are. */
-export type RecoveryLayout = Pick<RecoverySurvey, 'isEndpointDown'> & {
+export type RecoveryLayout = Pick<RecoverySurvey, 'isEndpointDown' | 'hasOtherKeys'> & {
   readonly newEndpoint?: NamedEndpoint;
   readonly reused: readonly Machine[];
   readonly dropped: readonly Dropped[];
@@ -76,7 +78,7 @@ export function decideRecovery(state: ClusterState, backup: Restorable, survey: 
   return {
     action: 'recover',
     ...layout,
-    ...defined({ isEndpointDown: survey.isEndpointDown, newEndpoint }),
+    ...defined({ isEndpointDown: survey.isEndpointDown, hasOtherKeys: survey.hasOtherKeys, newEndpoint }),
     reasons: describeLayout(situation, layout),
   };
 }
@@ -107,13 +109,18 @@ function sortMachines(situation: Situation, own: readonly Machine[]): Pick<Recov
   return { reused, dropped };
 }
 
-/** True for control planes, and for workers that the restored API server would not know or is too old for, or whose own address or endpoint changes. */
+/** True for control planes, and for workers that the restored API server would not know or is too old for, or whose address, endpoint or keys change. */
 function needsReset({ state, backup, desired, survey, newEndpoint }: Situation, machine: Machine): boolean {
   if (machine.role === 'control-plane') return true;
   // A recovery that was cancelled has left its reused Machines in an early phase.
   if (isReused(state, machine.name) && machine.phase !== 'Running') return true;
   if (isUntouched(machine) && isStaying(machine)) return false;
-  if (newEndpoint !== undefined || (hasMoved(survey, machine) && survey.answering.some(({ name }) => name === machine.name))) return true;
+  if (
+    newEndpoint !== undefined ||
+    survey.hasOtherKeys === true ||
+    (hasMoved(survey, machine) && survey.answering.some(({ name }) => name === machine.name))
+  )
+    return true;
   const { version } = findOwner(desired, machine) ?? desired.controlPlane;
   return isNewNode(backup, machine) || isOlder(version, (machine.upgrading ?? machine).version) || isBehindBackup(backup, machine);
 }
@@ -205,6 +212,7 @@ function describeLayout(
       ? []
       : [`etcd is restored in place on ${controlPlanes.join(', ')}; changes by hand to kubeadm's files there are lost`]),
     ...changes,
+    ...(survey.hasOtherKeys ? ["the Machines go back to the backup's keys, and all Pods restart"] : []),
     ...state.machines
       .filter((machine) => hasMoved(survey, machine) && reused.some(({ name }) => name === machine.name))
       .map(({ name, address }) => `${name} moves from ${address} to ${survey.addresses?.[name]}, with its Node and volumes`),

@@ -1,5 +1,16 @@
-type Container = { readonly name: string; readonly env?: readonly { readonly name: string; readonly value?: string }[] };
-export type PodTemplateSpec = { readonly containers?: readonly Container[]; readonly initContainers?: readonly Container[] };
+import { type HostAndPort, describeAddress } from '../network/reach.ts';
+
+type Named = { readonly name?: string };
+type Container = {
+  readonly name: string;
+  readonly env?: readonly { readonly name: string; readonly value?: string; readonly valueFrom?: { readonly configMapKeyRef?: Named } }[];
+  readonly envFrom?: readonly { readonly configMapRef?: Named }[];
+};
+export type PodTemplateSpec = {
+  readonly containers?: readonly Container[];
+  readonly initContainers?: readonly Container[];
+  readonly volumes?: readonly { readonly configMap?: Named }[];
+};
 
 /** Changes of a Pod template as a strategic merge patch. It lists only the changed containers, by name. */
 export type MovedContainers = {
@@ -27,4 +38,26 @@ function moveAll(containers: readonly Container[] = [], { from, to, port }: Move
   return containers
     .filter(({ env = [] }) => env.some(({ name, value }) => name === variable && value === from))
     .map(({ name }) => ({ name, env: [{ name: variable, value: to }, ...ports] }));
+}
+
+/** Returns the names of the ConfigMaps that a Pod template reads or mounts. */
+export function listConfigMaps({ containers = [], initContainers = [], volumes = [] }: PodTemplateSpec): readonly string[] {
+  const read = [...containers, ...initContainers].flatMap(({ env = [], envFrom = [] }) => [
+    ...env.map(({ valueFrom }) => valueFrom?.configMapKeyRef),
+    ...envFrom.map(({ configMapRef }) => configMapRef),
+  ]);
+  return [...read, ...volumes.map(({ configMap }) => configMap)].flatMap((each) => each?.name ?? []);
+}
+
+/** Returns the entries of a ConfigMap that change: the API server's URL wherever it stands, and its host and port under keys that say so. */
+export function moveEntries(data: Readonly<Record<string, string>>, from: HostAndPort, to: HostAndPort): Readonly<Record<string, string>> {
+  const entries = Object.entries(data);
+  const isHost = ([key, value]: readonly [string, string]): boolean => value === from.host && /(service|server|k8s|kube).?host$/i.test(key);
+  const url = new RegExp(`https://${describeAddress(from).replaceAll('.', '[.]')}(?!\\d)`, 'g');
+  const move = ([key, value]: readonly [string, string]): string => {
+    if (isHost([key, value])) return to.host;
+    const isPort = value === String(from.port) && entries.some((other) => isHost(other) && other[0].slice(0, -4) === key.slice(0, -4));
+    return isPort ? String(to.port) : value.replace(url, `https://${describeAddress(to)}`);
+  };
+  return Object.fromEntries(entries.flatMap((entry) => (move(entry) === entry[1] ? [] : [[entry[0], move(entry)]])));
 }

@@ -5,6 +5,7 @@ import { canonicalHash } from './canonical-hash.ts';
 import { controlPlanesOf, isUntouched } from '../state/machine.ts';
 import { defined } from '../../api/defined.ts';
 import { describeAddress } from '../network/reach.ts';
+import { templateParts, isStaticPodFile } from './template-parts.ts';
 
 /** A cluster on hosts gets another endpoint in three steps: it is opened, the clients move, and the former one is closed (ADR 49). */
 
@@ -55,7 +56,8 @@ export function beginMove({ allocation, desired: before }: Cluster, after: Desir
 }
 
 /** Returns why the cluster cannot get the endpoint of `after`. Undefined: it can, or has it. */
-export function checkMove({ allocation, desired: before }: Cluster, { endpoint: wanted }: DesiredCluster): string | undefined {
+export function checkMove({ allocation, desired: before }: Cluster, after: DesiredCluster): string | undefined {
+  const { endpoint: wanted } = after;
   if (allocation === undefined || isSameEndpoint(before.endpoint, wanted)) return undefined;
   if ((before.endpoint?.ordered ?? wanted?.ordered) !== undefined) {
     return "an endpoint of loadBalancer.pool cannot be added, changed or removed, because the pool's provisioner makes it with the cluster";
@@ -63,6 +65,11 @@ export function checkMove({ allocation, desired: before }: Cluster, { endpoint: 
   if (isSameEndpoint(wanted, endpointOf(allocation))) return undefined;
   const open = endpointsToClose([endpointOf(allocation), ...(allocation.move?.others ?? [])], wanted);
   const beside = 'the new endpoint must work beside the former one until all clients have moved';
+  const [file] = findChangedHolders(before, after);
+  const isOther = wanted?.host !== undefined && wanted.host !== before.endpoint?.host;
+  if (file !== undefined && wanted !== undefined && isOther !== isServedBySlipway({ host: '', ...wanted })) {
+    return `${beside}, but a static Pod such as kube-vip holds one address at a time, and ${file} changes too. ${byWayOfSlipway}`;
+  }
   if (open.some(({ host }) => host === wanted?.host)) {
     return `${beside}, so it cannot have the address ${wanted?.host}. Choose another; a later apply can return to this one`;
   }
@@ -73,9 +80,27 @@ export function checkMove({ allocation, desired: before }: Cluster, { endpoint: 
   );
 }
 
-/** Tells the user of a plan what a new endpoint means for kubeconfigs. */
-export function warnOfMove({ allocation, desired: before }: Cluster, { name, endpoint }: DesiredCluster): readonly string[] {
-  if (allocation === undefined || isSameEndpoint(before.endpoint, endpoint)) return [];
+const byWayOfSlipway =
+  'For another address, first move the endpoint to an unused one with loadBalancer.onControlPlanes, and change or remove the file in a later apply';
+
+/** Returns the static Pods' files that change or go, in a cluster whose endpoint one of them may hold. */
+function findChangedHolders(before: DesiredCluster, after: DesiredCluster): readonly string[] {
+  const { endpoint } = before;
+  if (endpoint?.host === undefined || endpoint.ordered !== undefined || isServedBySlipway({ ...endpoint, host: endpoint.host })) return [];
+  const [old, next] = [templateParts(before.controlPlane), templateParts(after.controlPlane)];
+  return Object.keys(old).filter((part) => isStaticPodFile(part) && old[part] !== next[part]);
+}
+
+/** Tells the user of a plan what a change means for the endpoint and for kubeconfigs. */
+export function warnOfMove({ allocation, desired: before }: Cluster, after: DesiredCluster): readonly string[] {
+  const { name, endpoint } = after;
+  if (allocation === undefined) return [];
+  if (isSameEndpoint(before.endpoint, endpoint)) {
+    return findChangedHolders(before, after).map(
+      (file) =>
+        `the static Pod of ${file} ends on each control plane. If it holds the endpoint, as kube-vip does, something must hold ${endpoint?.host} afterwards, or workers and kubectl lose the API. ${byWayOfSlipway}`,
+    );
+  }
   const old = endpointOf(allocation);
   if (old.host === endpoint?.host && old.port === endpoint.port) return [];
   const fate = isServedBySlipway(old)

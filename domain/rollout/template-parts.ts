@@ -28,6 +28,10 @@ const fixedArguments = {
 export const controlPlaneTaintKey = 'node-role.kubernetes.io/control-plane';
 
 export const isPath = (part: string): boolean => part.startsWith('/');
+export const isStaticPodFile = (part: string): boolean => /^\/etc\/kubernetes\/manifests\/[^./][^/]*$/.test(part);
+/** A file elsewhere stays when it leaves the manifest, because it may have replaced one that the system needs. */
+export const goesWithManifest = (part: string): boolean =>
+  part.startsWith('/etc/kubernetes/') || (isPath(part) && part.includes('kubelet'));
 export const needsNewMachine = (part: string): boolean => !isPath(part) && !inPlace.some((name) => name === part);
 
 export const templateParts = once((owner: Owner): TemplateParts => {
@@ -142,10 +146,30 @@ export function restartedFor(changed: readonly string[]): readonly (StaticPod | 
   return pods.length > 0 || changed.includes('kubelet') ? [...pods, 'kubelet'] : [];
 }
 
+/** Names all that restarts when these parts change. The kubelet ends or restarts the static Pod of a changed file by itself. */
+export function describeRestarts(changed: readonly string[]): string {
+  return [...restartedFor(changed), ...changed.filter(isStaticPodFile).map((path) => `the static Pod of ${path}`)].join(', ') || 'nothing';
+}
+
 export const interruptsApi = (changed: readonly string[]): boolean => changed.includes('etcd') || changed.includes('kube-apiserver');
 
+/** Warns of what a change leaves behind, or takes from those who use it. */
+export function warnOfLeftParts({ controlPlane: before }: DesiredCluster, { controlPlane: after }: DesiredCluster): readonly string[] {
+  const left = before.bootstrap.files.filter(
+    ({ path }) => !goesWithManifest(path) && !after.bootstrap.files.some((file) => file.path === path),
+  );
+  const names = before.clusterConfiguration.apiServer.certSANs.filter(
+    (name) => !after.clusterConfiguration.apiServer.certSANs.includes(name),
+  );
+  return [
+    ...left.map(({ path }) => `${path} leaves the manifest, but stays on control planes that change in place`),
+    ...names.map((name) => `kubeconfigs with the server ${name} stop working, because it leaves certSANs`),
+    ...warnOfInitOnly(before, after),
+  ];
+}
+
 /** Warns of a change that users of a single control plane would expect to reach it. */
-export function warnOfInitOnly({ controlPlane: before }: DesiredCluster, { controlPlane: after }: DesiredCluster): readonly string[] {
+function warnOfInitOnly(before: DesiredControlPlane, after: DesiredControlPlane): readonly string[] {
   const differs = (field: 'initNodeRegistration' | 'joinNodeRegistration'): boolean =>
     canonicalHash(before[field]) !== canonicalHash(after[field]);
   return differs('initNodeRegistration') && !differs('joinNodeRegistration')

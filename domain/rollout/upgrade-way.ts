@@ -16,7 +16,7 @@ import { canonicalHash } from './canonical-hash.ts';
 import { templateHash } from './machine-template.ts';
 import { behindTemplate } from './rollout-turn.ts';
 import { rolloutId, wantedTemplates } from './wanted-templates.ts';
-import { isPath, needsNewMachine, partsOf, restartedFor, templateParts } from './template-parts.ts';
+import { isPath, needsNewMachine, partsOf, templateParts, describeRestarts } from './template-parts.ts';
 import type { WantedStep } from '../state/plan-parts.ts';
 
 /** Decides whether an outdated Machine is replaced, or gets its version and settings in place (ADR 23, ADR 48). */
@@ -107,8 +107,12 @@ function decideSettings(desired: DesiredCluster, machine: Machine): UpgradeWay {
   // After an interrupted change, its parts may be in either state.
   const changed = [...new Set([...differing, ...(upgrading?.settings?.changed ?? [])])];
   const reasons = [
-    `restarts ${restartedFor(changed).join(', ') || 'nothing'}`,
-    ...(changed.some(isPath) ? [`changes ${changed.filter(isPath).join(', ')}, but runs no command of the manifest again`] : []),
+    `restarts ${describeRestarts(changed)}`,
+    ...(changed.some(isPath)
+      ? [
+          `changes ${changed.filter(isPath).join(', ')}, but runs no command of the manifest again, and restarts no other program that reads it`,
+        ]
+      : []),
   ];
   return { action: 'upgrade', to: { version, template, settings: { parts, changed } }, reasons };
 }

@@ -18,7 +18,7 @@ export type Recovery = {
   readonly acceptedAt: number;
   /** Names of the control-plane Machines that cannot be reused. They are out of service, and are removed once the API answers. */
   readonly lost: readonly string[];
-  /** Machines that are reset and bootstrapped again where they are, by name. `isNewNode`: the backup has no Node of that name. */
+  /** Machines that are reset and bootstrapped again where they are, by name. `isNewNode`: the backup has no Node of that name, or other keys. Its Pods end. */
   readonly reused?: Readonly<Record<string, { readonly isNewNode: boolean }>>;
   /** Number of Machines of each owner that lacks hosts for all its replicas, by a key such as "machinedeployment/demo-md-0". */
   readonly fewerReplicas?: Readonly<Record<string, number>>;

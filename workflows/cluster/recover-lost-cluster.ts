@@ -27,6 +27,7 @@ export async function recoverLostCluster(input: RecoverLostInput): Promise<Recov
   const survey = await surveyRecovery({
     ...found,
     backup: restorable,
+    isLost: true,
     ...defined({ endpoint: input.endpoint }),
     members: joinedControlPlanes(found.machines).length,
   });

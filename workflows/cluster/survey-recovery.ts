@@ -26,6 +26,8 @@ export type SurveyInput = Pick<ClusterState, 'identity' | 'allocation'> &
     readonly backup: Pick<Restorable, 'desired' | 'kubernetesVersion'>;
     /** Number of etcd's members. Undefined: the volumes are not read. */
     readonly members?: number;
+    /** True if the store has its keys from a backup, so that they may be older than the Machines'. */
+    readonly isLost?: true;
   };
 
 /** Finds what a recovery of the cluster from this backup would have to work with. */
@@ -57,9 +59,10 @@ function surveyRequest({
   backup,
   members,
   endpoint,
+  isLost,
 }: SurveyInput): Parameters<Activities['surveyCluster']>[0] {
   if (allocation === undefined) throw refusal('Conflict', [`cluster ${cluster.name} has no Machines yet`]);
   const desired = atVersions(backup.desired, backup.kubernetesVersion);
   const quorum = members === undefined ? undefined : quorumOf(members);
-  return { cluster, allocation, desired, hosts: hostsOf(desired, ownersIn(desired)), ...defined({ quorum, endpoint }) };
+  return { cluster, allocation, desired, hosts: hostsOf(desired, ownersIn(desired)), ...defined({ quorum, endpoint, isLost }) };
 }

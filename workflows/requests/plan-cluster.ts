@@ -28,7 +28,6 @@ import type { PlanInput } from '../contracts/request-contracts.ts';
 import { warnOfContinuedCancels } from '../../domain/rollout/continued-cancels.ts';
 import { withReleases } from './preview-releases.ts';
 import { warnOfMove } from '../../domain/rollout/endpoint-move.ts';
-import { warnOfInitOnly } from '../../domain/rollout/template-parts.ts';
 import type { createRiskActivities } from '../../activities/watch/risk-activities.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { versionToRehearse } from '../../domain/rollout/rehearsal.ts';
@@ -37,6 +36,9 @@ import type { createInventoryActivities } from '../../activities/hosts/inventory
 import { listHostTurns } from '../../domain/plan/project-hosts.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { listPlannedHosts } from '../../domain/plan/planned-hosts.ts';
+import { warnOfArguments } from '../../domain/rollout/argument-effects.ts';
+import { warnOfLeftParts } from '../../domain/rollout/template-parts.ts';
+import { warnOfIgnored } from '../../api/compare/compare-desired.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
@@ -95,7 +97,8 @@ async function withHosts({ comingHosts = [], takenHosts = [] }: PlanInput, decis
 }
 
 function warnOfChange(before: ClusterState, after: ClusterState): readonly string[] {
-  const ofRunning = isInitialized(before) ? [...warnOfMove(before, after.desired), ...warnOfInitOnly(before.desired, after.desired)] : [];
+  const ofSettings = [warnOfArguments, warnOfLeftParts, warnOfIgnored].flatMap((warn) => warn(before.desired, after.desired));
+  const ofRunning = isInitialized(before) ? [...warnOfMove(before, after.desired), ...ofSettings] : [];
   return [...warnOfContinuedCancels(before, after), ...ofRunning];
 }
 

@@ -4,9 +4,9 @@ import type { StepReport } from '../../domain/state/step.ts';
 import { finishNode } from './finish-node.ts';
 import { machineTask } from './step-context.ts';
 import { moveEtcdLeader } from './patch-machine.ts';
-import { restartedFor } from '../../domain/rollout/template-parts.ts';
 import { runStep } from './step-run.ts';
 import { waitMinReady } from './upgrade-machine.ts';
+import { describeRestarts } from '../../domain/rollout/template-parts.ts';
 
 /** Changes a Machine's settings in place. A cancel waits until it runs with the new settings or with its former ones. */
 export async function configureMachine(input: StepInput<'ConfigureMachine'>): Promise<StepReport> {
@@ -20,6 +20,6 @@ export async function configureMachine(input: StepInput<'ConfigureMachine'>): Pr
       if (changed.includes('kubelet')) await finishNode(input, run);
     });
     await waitMinReady(input, run);
-    return { did: `restarted ${restartedFor(changed).join(', ') || 'nothing'}` };
+    return { did: `restarted ${describeRestarts(changed)}` };
   });
 }

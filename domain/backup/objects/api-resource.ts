@@ -26,7 +26,7 @@ export type StoredObject = {
     readonly namespace?: string;
     readonly labels?: Texts;
     readonly annotations?: Texts;
-    readonly ownerReferences?: readonly { readonly kind: string; readonly controller?: boolean }[];
+    readonly ownerReferences?: readonly { readonly apiVersion?: string; readonly kind: string; readonly controller?: boolean }[];
   };
   readonly [field: string]: unknown;
 };

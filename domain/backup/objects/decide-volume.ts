@@ -29,7 +29,11 @@ export function decideVolume({ claim, volume, live }: VolumeFacts): VolumeDecisi
     reasons: [`volume ${name} of claim ${holder} ${reason}`],
   });
   if (fieldOf(now, 'spec.persistentVolumeReclaimPolicy') !== 'Retain') {
-    return because('replace', 'is not retained, and a backup has no data of volumes: if the claim is made again, it is empty');
+    const source = fieldOf(claim, 'spec.dataSourceRef') ?? fieldOf(claim, 'spec.dataSource');
+    const unfilled = isMap(source)
+      ? `, and not filled from ${String(source['kind'])} ${String(source['name'])} again, which may be gone`
+      : '';
+    return because('replace', `is not retained, and a backup has no data of volumes: if the claim is made again, it is empty${unfilled}`);
   }
   if (live === undefined) return because('reserve', `is retained. If it is Released, it binds again after: ${patch}`);
   if (live.volume === undefined) return because('reserve', 'was deleted, and is made again. Its storage must still exist');
@@ -53,7 +57,7 @@ export function decideVolume({ claim, volume, live }: VolumeFacts): VolumeDecisi
  */
 export function exportClaim({ claim, volume, live }: VolumeFacts, action: VolumeDecision['action']): readonly StoredObject[] {
   const [now, asked] = [toApplicable(live?.volume ?? volume), toApplicable(claim)];
-  if (action === 'replace') return [withSpec(asked, { volumeName: undefined })];
+  if (action === 'replace') return [withSpec(asked, { volumeName: undefined, dataSource: undefined, dataSourceRef: undefined })];
   if (action === 'leave') return [asked];
   return [withSpec(now, { claimRef: action === 'free' ? null : fieldOf(toApplicable(volume), 'spec.claimRef') }), asked];
 }

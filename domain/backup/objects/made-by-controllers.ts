@@ -1,4 +1,4 @@
-import { fieldOf, keyOf, type ApiResource, type StoredObject } from './api-resource.ts';
+import { keyOf, type ApiResource, type StoredObject } from './api-resource.ts';
 import { mirrorDefinitionLabel, mirrorGroup } from '../../../api/cluster-mirror.ts';
 
 const records: ReadonlySet<string> = new Set([
@@ -13,6 +13,16 @@ const records: ReadonlySet<string> = new Set([
   'csistoragecapacities.storage.k8s.io',
   'volumeattachments.storage.k8s.io',
   'resourceslices.resource.k8s.io',
+  // Network add-ons record the addresses of Pods and Nodes in these, and name no owner.
+  'ciliumidentities.cilium.io',
+  'ciliumendpointslices.cilium.io',
+  'ipamblocks.crd.projectcalico.org',
+  'ipamhandles.crd.projectcalico.org',
+  'blockaffinities.crd.projectcalico.org',
+  'ips.kubeovn.io',
+  'overlappingrangeipreservations.whereabouts.cni.cncf.io',
+  'servicel2statuses.metallb.io',
+  'servicebgpstatuses.metallb.io',
 ]);
 
 /** True for the resources in which Kubernetes or Slipway only records what is going on. */
@@ -41,12 +51,21 @@ const unmarked: Readonly<Record<string, RegExp>> = {
   'clustertrustbundles.certificates.k8s.io': /^kubernetes\.io:/,
 };
 
+const isCustom = (apiVersion = 'v1'): boolean => apiVersion.split('/')[0]?.includes('.') === true;
+
+export function mirrorsPodOrNode({ metadata: { ownerReferences = [] } }: StoredObject): boolean {
+  return ownerReferences.some(({ kind, apiVersion }) => !isCustom(apiVersion) && (kind === 'Pod' || kind === 'Node'));
+}
+
 /** True for an object that a controller would make again. */
 export function isMadeByController(resource: ApiResource, object: StoredObject): boolean {
   const { name, labels = {}, annotations = {}, ownerReferences = [] } = object.metadata;
   const owner = ownerReferences.find(({ controller }) => controller === true);
-  // A StatefulSet or an operator would make an empty claim.
-  if (resource.name === 'persistentvolumeclaims') return owner?.kind === 'Pod';
+  if (mirrorsPodOrNode(object)) return true;
+  // Their owner would make another: an empty claim, a new password or key. Only a SealedSecret has its Secret's content.
+  const mayBeUnique =
+    resource.name === 'configmaps' ? isCustom(owner?.apiVersion) : ['persistentvolumeclaims', 'secrets'].includes(resource.name);
+  if (owner !== undefined && mayBeUnique) return owner.kind === 'SealedSecret';
   if (resource.name === 'serviceaccounts' && name === 'default') {
     const hasSettings = ['secrets', 'imagePullSecrets', 'automountServiceAccountToken'].some((field) => field in object);
     return !hasSettings && Object.keys({ ...labels, ...annotations }).length === 0;
@@ -56,11 +75,4 @@ export function isMadeByController(resource: ApiResource, object: StoredObject):
     marks.some((mark) => mark in labels || mark in annotations) ||
     unmarked[resource.name]?.test(keyOf(object)) === true
   );
-}
-
-/** True for a Job or Pod that has ended, and that would run again if it were applied. */
-export function hasRun({ name }: ApiResource, object: StoredObject): boolean {
-  if (name === 'pods') return ['Succeeded', 'Failed'].includes(String(fieldOf(object, 'status.phase')));
-  const conditions = name === 'jobs.batch' ? [fieldOf(object, 'status.conditions')].flat() : [];
-  return conditions.some((each) => fieldOf(each, 'status') === 'True' && ['Complete', 'Failed'].includes(String(fieldOf(each, 'type'))));
 }

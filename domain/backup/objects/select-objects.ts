@@ -1,6 +1,7 @@
-import type { ApiResource, StoredObject } from './api-resource.ts';
-import { isMadeByController, isRecord } from './made-by-controllers.ts';
+import { type ApiResource, type StoredObject, keyOf } from './api-resource.ts';
+import { isMadeByController, isRecord, mirrorsPodOrNode } from './made-by-controllers.ts';
 import { defined } from '../../../api/defined.ts';
+import { hasRun } from './has-run.ts';
 
 /** Which objects of a backup a person asks for. All parts must match. */
 export type ObjectSelection = {
@@ -69,4 +70,38 @@ export function narrowList(resource: ApiResource, { namespace, name, selector }:
 /** An object that is named by kind and name counts, whoever has made it. */
 export function isSelected(resource: ApiResource, object: StoredObject, { all, kinds, name }: ObjectSelection): boolean {
   return all === true || (kinds !== undefined && name !== undefined) || !isMadeByController(resource, object);
+}
+
+/** Why an export leaves objects out. */
+const omissions = {
+  hasRun: 'they have run and would run again',
+  mirror: 'they only mirror a Pod or Node',
+  controlled: 'a controller makes them again',
+} as const;
+
+export type Omission = { readonly why: keyof typeof omissions; readonly kind: string; readonly key: string };
+
+/** Returns why an export leaves out an object of the selected resources. */
+export function findOmission(resource: ApiResource, object: StoredObject, selection: ObjectSelection): Omission | undefined {
+  const which = { kind: object.kind, key: keyOf(object) };
+  if (!isSelected(resource, object, selection)) return { why: mirrorsPodOrNode(object) ? 'mirror' : 'controlled', ...which };
+  return selection.all !== true && hasRun(resource, object) ? { why: 'hasRun', ...which } : undefined;
+}
+
+const namedAtMost = 5;
+
+/** Returns a line for each reason. It counts the objects of each kind, and names the first tasks. */
+export function summarizeOmissions(all: readonly Omission[], { kinds, namespace, all: takesAll }: ObjectSelection): readonly string[] {
+  const lines = [...Map.groupBy(all, ({ why }) => why)].map(([why, own]) => {
+    const counts = [...Map.groupBy(own, ({ kind }) => kind)].map(([kind, same]) => {
+      const names = [...same.slice(0, namedAtMost).map(({ key }) => key), ...(same.length > namedAtMost ? ['…'] : [])];
+      return `${same.length} ${kind}${why === 'hasRun' ? ` (${names.join(', ')})` : ''}`;
+    });
+    return `left out, because ${omissions[why]}: ${counts.join(', ')}; --all includes them`;
+  });
+  const unread = [
+    ...(takesAll === true ? [] : ['records such as Events, Leases and the addresses of Pods']),
+    ...(namespace === undefined ? [] : ['objects without a Namespace, such as definitions and ClusterRoleBindings']),
+  ];
+  return kinds === undefined && unread.length > 0 ? [...lines, `not read: ${unread.join('; ')}`] : lines;
 }

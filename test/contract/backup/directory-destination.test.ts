@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
-import { scratchOfFile } from '../../scratch.ts';
+import { scratchOfFile, scratchOfTest } from '../../scratch.ts';
 import { mountSmallDisk } from '../local/small-disk.ts';
 import { describeDestination } from './destination.contract.ts';
+import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { openFileStore } from '../../../activities/store/file-store.ts';
 
 const { signal } = new AbortController();
 const quiet = { signal, onProgress: (): void => undefined };
@@ -71,4 +73,18 @@ describe('backups in a directory', () => {
     await expect(destination.put('demo/uid/1', object(), quiet)).rejects.toMatchObject({ name: 'BackupCredentialsError' });
     expect(await destination.list('demo/', signal)).toEqual([]);
   });
+});
+
+test('the empty mount point of a disk that has had backups is refused, until a person marks it', async () => {
+  const [folder, signal] = [scratchOfTest(), AbortSignal.timeout(10_000)];
+  const path = join(folder, 'mnt');
+  await mkdir(path);
+  const destination = createDirectoryDestination({ path, create: false, store: await openFileStore(join(folder, 'store')) });
+  const put = () => destination.put('a', Readable.from([Buffer.from('a')]), { signal, onProgress: () => undefined });
+  await put();
+  await rename(path, join(folder, 'disk'));
+  await mkdir(path);
+  for (const work of [put, () => destination.list('', signal)]) await expect(work()).rejects.toThrow('Mount the disk');
+  await writeFile(join(path, '.slipway-backups'), '');
+  expect([await put(), await destination.list('', signal)]).toEqual([true, [{ key: 'a', bytes: 1 }]]);
 });

@@ -3,12 +3,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { versions } from '../../../api/versions.mjs';
-import { readInside } from '../../e2e/harness/docker.ts';
+import { readInside, execInside } from '../../e2e/harness/docker.ts';
 import { kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { note } from '../../e2e/harness/note.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { heldByControlPlanes, startHomeLab } from './home-lab.ts';
 import { findCutOffPods } from './pod-traffic.ts';
+import { installTools } from '../../../domain/hosts/system/linux.ts';
 
 /** Three hosts with leased addresses, whose owner can type `ssh node1`. The tests build on each other. */
 
@@ -59,6 +60,36 @@ test('hosts are added without flags, and adding them again replaces the key', as
   expect(await withSsh('host', 'import', '-f', at('inventory.ini'), '--own-login', '--group', 'lab')).toMatchObject({ code: 0 });
   expect((await onAll('wc -l </var/lib/slipway-ssh/.ssh/authorized_keys')).map(Number)).toEqual([1, 1, 1]);
   expect(await installed().succeed(['host', 'list'])).toMatch(/node1[^]*node2[^]*node3/);
+});
+
+test.for([
+  [
+    'mkdir -p /opt/slipway; mount -t tmpfs -o noexec none /opt/slipway',
+    'umount /opt/slipway',
+    /cannot run a program in.*Permission denied/,
+  ],
+  [
+    'mkdir -p /var/lib/containerd; cd /var/tmp; mkdir -p l u w; mount -t overlay -o lowerdir=l,upperdir=u,workdir=w none /var/lib/containerd',
+    'umount /var/lib/containerd',
+    /cannot mount a container's layers/,
+  ],
+  ['ip link set eth0 mtu 1400', 'ip link set eth0 mtu 1500', /its MTU is 1400/],
+] as const)('host check tries what Kubernetes will do: %s', async ([harm, repair, finding]) => {
+  const host = lab.hosts[0]?.name ?? '';
+  await readInside(host, harm);
+  const { stdout } = await installed().run(['host', 'check', '--all']);
+  expect(await readInside(host, `find /opt /var/lib -maxdepth 2 -name '.slipway-trial*'; ip -o link show type vxlan; ${repair}`)).toBe('');
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(finding);
+  await installed().succeed(['host', 'check', '--all']);
+});
+
+test('an installation from sources that cannot be reached names them', async () => {
+  const script = installTools(['keepalived'], { uri: 'http://127.0.0.1:9/' });
+  const { code, stdout } = await execInside(lab.hosts[0]?.name ?? '', script);
+  expect([code, stdout.trim().split('\n').at(-1)]).toEqual([
+    1,
+    expect.stringMatching(/^its package sources cannot be read: .*127.0.0.1:9/),
+  ]);
 });
 
 test("Pods reach each other after the endpoint's address has moved", slowly, async () => {

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { fieldOf, type ApiResource, type StoredObject } from '../../../../domain/backup/objects/api-resource.ts';
-import { hasRun, isMadeByController } from '../../../../domain/backup/objects/made-by-controllers.ts';
-import { type ObjectSelection, selectResources } from '../../../../domain/backup/objects/select-objects.ts';
+import { isMadeByController } from '../../../../domain/backup/objects/made-by-controllers.ts';
+import { type ObjectSelection, selectResources, findOmission } from '../../../../domain/backup/objects/select-objects.ts';
 import { type VolumeFacts, decideVolume, exportClaim } from '../../../../domain/backup/objects/decide-volume.ts';
 import { compareObjects } from '../../../../domain/backup/objects/compare-objects.ts';
 import { toApplicable } from '../../../../domain/backup/objects/to-applicable.ts';
+import { hasRun } from '../../../../domain/backup/objects/has-run.ts';
 
 function resource(name: string, kind = '', more: Partial<ApiResource> = {}): ApiResource {
   const [plural = '', ...parts] = name.split('.');
@@ -97,4 +98,35 @@ test.for<readonly [string, Partial<VolumeFacts>, readonly unknown[]]>([
   const facts = { claim: object('PersistentVolumeClaim', reserved, { spec: { volumeName: 'a' } }), volume: volume('Bound'), ...given };
   const exported = exportClaim(facts, decideVolume(facts).action);
   expect(exported.map((each) => fieldOf(each, each.kind === 'PersistentVolume' ? 'spec.claimRef' : 'spec.volumeName'))).toEqual(expected);
+});
+
+const condition = (type: string, status = 'True') => ({ conditions: [{ type, status }] });
+
+test.for<readonly [string, object, boolean]>([
+  ['PipelineRun', { status: condition('Succeeded', 'False') }, true],
+  ['PipelineRun', { status: condition('Succeeded', 'Unknown') }, true],
+  ['Workflow', { status: { phase: 'Error', finishedAt: 'then' } }, true],
+  ['Restore', { status: { started: true } }, true],
+  ['Restore', {}, false],
+  ['DataVolume', { status: { phase: 'Succeeded' } }, true],
+  ['SparkApplication', { status: { applicationState: { state: 'COMPLETED' } } }, true],
+  ['VolumeSnapshot', { spec: { source: { persistentVolumeClaimName: 'data' } }, status: { readyToUse: true } }, true],
+  ['VolumeSnapshot', { spec: { source: { volumeSnapshotContentName: 'kept' } }, status: { readyToUse: true } }, false],
+  ['Backup', { spec: { schedule: { cron: '0 3 * * *' } }, status: condition('Complete') }, false],
+  ['Postgres', { status: { phase: 'Failed' } }, false],
+  ['Certificate', { status: condition('Ready') }, false],
+  ['ClusterServiceVersion', { status: { phase: 'Succeeded' } }, false],
+])('a custom %s with %j has run: %s', ([kind, fields, expected]) => {
+  expect(hasRun(resource('things.example.com'), object(kind, {}, fields))).toBe(expected);
+});
+
+test.for<readonly [string, string, string, boolean, string | undefined]>([
+  ['secrets', 'k8s.mariadb.com/v1', 'MariaDB', true, undefined],
+  ['secrets', 'bitnami.com/v1', 'SealedSecret', true, 'controlled'],
+  ['configmaps', 'ceph.rook.io/v1', 'CephCluster', true, undefined],
+  ['configmaps', 'apps/v1', 'Deployment', true, 'controlled'],
+  ['ciliumendpoints.cilium.io', 'v1', 'Pod', false, 'mirror'],
+  ['replicas.longhorn.io', 'longhorn.io/v1', 'Node', false, undefined],
+])('an export of %s that belong to %s %s', ([name, apiVersion, kind, controller, why]) => {
+  expect(findOmission(resource(name), object('Thing', { ownerReferences: [{ apiVersion, kind, controller }] }), {})?.why).toBe(why);
 });

@@ -80,3 +80,15 @@ function mostServed([first, ...rest]: readonly (readonly string[])[], hosts: rea
   );
   return Math.max(mostServed(rest, hosts), ...served);
 }
+
+test('a Machine gets no other host than the one that its plan names', () => {
+  const planned = [request('a', { planned: 'h2' })];
+  expect(chooseHosts(planned, [host('h1'), host('h2')]).chosen.get('a')).toBe('h2');
+  expect(chooseHosts(planned, [host('h1'), host('h2', { cordoned: note })]).without[0]?.reason).toContain('host h2, which is cordoned');
+});
+
+test('a control plane prefers a host that is large enough', () => {
+  const { facts } = createHost('h1');
+  const hosts = [host('h1', facts && { facts: { ...facts, cpus: 1 } }), host('h2')];
+  expect(chooseHosts([request('a', { role: 'control-plane' })], hosts).chosen.get('a')).toBe('h2');
+});

@@ -305,3 +305,16 @@ describe('the preflight check that compares a host with other hosts', () => {
     );
   });
 });
+
+test.for<readonly [Partial<HostFacts>, string]>([
+  [{ failedTrials: { links: 'Unknown device type.' }, packageManager: 'dnf' }, 'dnf install kernel-modules-'],
+  [
+    { failedTrials: { masquerade: '' }, system: { id: 'ubuntu', version: '24.04', name: 'Ubuntu' } },
+    'apt-get install linux-modules-extra-',
+  ],
+  [{ hasAppArmor: true, system: { id: 'ubuntu', version: '26.04', name: 'Ubuntu' } }, 'appArmorProfile'],
+  [{ has32BitSystem: true }, '64-bit edition'],
+  [{ isLeased: true }, 'in your router'],
+])('the advice for a host with %j fits it', ([facts, advice]) => {
+  expect(judgeHost({ host, facts: { ...good, ...facts }, installation, others: [] }).at(-1)?.next).toContain(advice);
+});

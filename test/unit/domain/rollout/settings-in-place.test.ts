@@ -8,7 +8,9 @@ import type { DesiredControlPlane, ExtraArgs } from '../../../../api/desired-clu
 import { mapObserved } from '../../../../domain/state/observation.ts';
 import { runningSteps } from '../../../../domain/state/plan-parts.ts';
 import { settingsRestoredError } from '../../../../domain/steps/record-upgrade.ts';
-import { warnOfInitOnly } from '../../../../domain/rollout/template-parts.ts';
+import { warnOfLeftParts } from '../../../../domain/rollout/template-parts.ts';
+import { warnOfArguments } from '../../../../domain/rollout/argument-effects.ts';
+import { warnOfIgnored } from '../../../../api/compare/compare-desired.ts';
 
 const lone = onHosts({ lone: true });
 const { clusterConfiguration: config, bootstrap, joinNodeRegistration: join } = lone.desired.controlPlane;
@@ -30,6 +32,7 @@ test.for<readonly [string, Change, string]>([
   ["a kubelet's argument", kubelet({ v: '3' }), 'kubelet'],
   ['a name in the certificate', apiServer({ certSANs: ['api.example.com'] }), 'nothing'],
   ['a file that no program reads', file('/etc/motd'), 'nothing'],
+  ['a static Pod', file('/etc/kubernetes/manifests/vip.yaml'), 'the static Pod of /etc/kubernetes/manifests/vip.yaml'],
   ['the usual taint', { joinNodeRegistration: { ...join, taints: [] } }, 'nothing'],
   ['noProfiling', { safeguards: { noProfiling: true } }, 'kube-apiserver, kube-controller-manager, kube-scheduler, kubelet'],
 ])('%s changes in place', ([, change, restarted]) => {
@@ -91,7 +94,7 @@ test.for([
 test('a change of initConfiguration alone gets a warning', () => {
   const init = { initNodeRegistration: { ...join, kubeletExtraArgs: { v: '3' } } };
   const warnings = [init, { ...init, ...kubelet({ v: '3' }) }].map((controlPlane) =>
-    warnOfInitOnly(lone.desired, changed(lone.desired, { controlPlane })),
+    warnOfLeftParts(lone.desired, changed(lone.desired, { controlPlane })),
   );
   expect(warnings.map(({ length }) => length)).toEqual([1, 0]);
 });
@@ -101,4 +104,44 @@ test('the only host of a failed create gets corrected settings when kubeadm runs
   const failed: ClusterState = { ...withOperations(lone, { phase: 'Blocked' }), phase: 'Provisioning', machines };
   const steps = planOf(accepted(apply(failed, argument)));
   expect(steps.map(({ kind }) => kind)).toEqual(['InitControlPlane', 'JoinWorker']);
+});
+
+const usualIssuer = `https://kubernetes.default.svc.${lone.desired.network.serviceDomain}`;
+
+test.for<readonly [ExtraArgs, string]>([
+  [{ 'service-account-issuer': 'https://id.example.com' }, 'refuse'],
+  [{ 'service-account-issuer': ['https://id.example.com', usualIssuer] }, 'accept'],
+  [{ 'api-audiences': 'api' }, 'refuse'],
+  [{ 'api-audiences': `api,${usualIssuer}` }, 'accept'],
+  [{ 'authorization-mode': 'Node,Webhook' }, 'refuse'],
+  [{ 'authorization-mode': 'Node,RBAC,Webhook' }, 'accept'],
+])('arguments that would lock out running Pods are refused: %j', ([extraArgs, action]) => {
+  expect(apply(lone, apiServer({ extraArgs })).action).toBe(action);
+});
+
+test.for<readonly [Change, readonly string[]]>([
+  [argument, []],
+  [apiServer({ extraArgs: { 'storage-media-type': 'application/json' } }), ['storage-media-type of kube-apiserver: Slipway knows nothing']],
+  [etcd({ 'quota-backend-bytes': '1' }), ['refuses all writes']],
+  [
+    { bootstrap: { ...bootstrap, kubeletConfiguration: { maxPods: 9, imageMaximumGCAge: '1h', seccompDefault: true } } },
+    ['ends Pods', 'ignore it'],
+  ],
+  [{ init: { skipPhases: ['addon/kube-proxy'] } }, ['a running cluster ignores it']],
+  [{ ntp: { servers: [] } }, ['only new ones get it']],
+])('the plan says what else a change does, or that it does nothing: %j', ([controlPlane, words]) => {
+  const after = changed(lone.desired, { controlPlane });
+  expect([...warnOfArguments(lone.desired, after), ...warnOfIgnored(lone.desired, after)]).toEqual(
+    words.map((each) => expect.stringContaining(each)),
+  );
+});
+
+test("Slipway's own host is upgraded last among its owner's", () => {
+  const state = onHosts({ controlPlanes: 3, workers: 2 });
+  const versions = { controlPlane: { version: to }, pool: { version: to } };
+  for (const own of state.machines) {
+    const machines = state.machines.map((each) => (each === own ? { ...each, runsSlipway: true as const } : each));
+    const steps = planOf(accepted(applying({ ...state, machines }, changed(state.desired, versions), {}, later)));
+    expect(steps.findLast(({ kind, role }) => kind === 'UpgradeMachine' && role === own.role)?.machine).toBe(own.name);
+  }
 });

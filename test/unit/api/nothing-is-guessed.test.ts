@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import { checkTimeZone } from '../../../api/validation/cron.ts';
+import { adviceOf } from './support/parse-good.ts';
+
+test('the abbreviation of a time zone is refused, unless it stands for one set of rules', () => {
+  const names = ['BST', 'est', 'IST', 'PST', 'UTC', 'CET', 'Japan', 'Europe/London'];
+  expect(names.filter((name) => checkTimeZone(name) === undefined)).toEqual(['UTC', 'CET', 'Japan', 'Europe/London']);
+});
+
+test.for(['283746501928374651', '1.10', '0644', '1e3', '0x1F', 'True'])('the advice for the unquoted %s quotes that', (written) => {
+  const manifest = `{apiVersion: v1, kind: ConfigMap, metadata: {name: a, labels: {version: ${written}}}}`;
+  expect(adviceOf(manifest).join()).toContain(`quote it: "${written}"`);
+});
