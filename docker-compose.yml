@@ -57,7 +57,7 @@ x-slipway: &slipway
 
     FROM node:24-bookworm-slim
     # ping is for probes. helm needs the certificate authorities, whereas Node.js brings its own.
-    # The second line has the programs that slipway-libvirt and slipway-openstack run.
+    # The second line has the programs that the built-in provisioners run.
     RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates iputils-ping \
       libvirt-clients openssh-client xorriso python3-openstackclient && rm -rf /var/lib/apt/lists/*
     WORKDIR /opt/slipway

@@ -47,6 +47,7 @@ import { createPatchActivities } from './patch/patch-activities.ts';
 import { createPatchScheduleActivities } from './patch/patch-schedule-activities.ts';
 import { createPlanActivities } from './watch/plan-activities.ts';
 import { createPreviewActivities } from './helm/preview-activities.ts';
+import { createTrialActivities } from './provisioner/trial-activities.ts';
 import { createProvisionerActivities } from './provisioner/provisioner-activities.ts';
 import { createRecordActivities } from './store/record-activities.ts';
 import { createRecoverOntoActivities } from './recovery/recover-onto-activities.ts';
@@ -142,6 +143,7 @@ export function createActivities(services: Services, deps: Deps) {
     runReinstall: (request: { readonly name: string }) =>
       assertOwnHost(fence, inventory, request.name).then(() => ofInventory.runReinstall(request)),
     ...createProvisionerActivities({ ...hosts, store, records, isTaken: deps.isTaken, now }),
+    ...createTrialActivities({ inventory, store, now }),
     ...createJoinActivities(services.destination),
     ...createNetworkActivities(services),
     ...createEndpointActivities(services),

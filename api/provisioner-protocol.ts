@@ -31,7 +31,7 @@ export const provisionerRequestSchema = z.discriminatedUnion('kind', [
     endpoint: z
       .object({ port })
       .optional()
-      .describe('Set if Slipway runs a load balancer on machines of this pool. The answer then needs `endpoint`.'),
+      .describe('Set if the cluster takes its endpoint from this pool. The answer then needs `endpoint`.'),
     hasBastion: z
       .boolean()
       .optional()
@@ -67,7 +67,12 @@ export const provisionerAnswerSchemas = {
     endpoint: z
       .object({
         host: address.describe('Address at which clients reach the API servers.'),
-        virtualAddress: z.ipv4().describe("Address that Slipway's load balancer holds in the machines' network."),
+        virtualAddress: z
+          .ipv4()
+          .optional()
+          .describe(
+            "Address that Slipway's load balancer holds in the machines' network. Leave it out if the cloud balances: it must then find the machines with the role `control-plane` itself, and check their `/readyz`.",
+          ),
       })
       .optional(),
   }),

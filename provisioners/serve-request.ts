@@ -27,6 +27,13 @@ export async function serveRequest(usage: string, serve: (request: ProvisionerRe
   }
 }
 
+/** Returns the value of a variable that a provisioner needs. */
+export function requireVariable(name: string): string {
+  const value = process.env[name]?.trim();
+  if (value) return value;
+  throw new Error(`the variable ${name} is not set. Nothing was changed. Give it in the env of the pool's provisioner.`);
+}
+
 export function check<T>(schema: z.ZodType<T>, value: unknown, problem: string): T {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;

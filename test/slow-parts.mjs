@@ -30,6 +30,8 @@ export const slowParts = {
   docker: full('docker/', 'seams', 'two-engines'),
   'first-run': full('first-run/'),
   clouds: full('alibaba-ecs', 'ec2', 'oss'),
+  hetzner: full('clouds/hetzner', 'clouds/hetzner-cluster'),
+  proxmox: full('clouds/proxmox', 'clouds/proxmox-cluster'),
   'openstack-oldest': full('openstack/oldest-client'),
   'openstack-ubuntu': full('openstack/ubuntu-client'),
   'openstack-newest': full('openstack/newest-client'),

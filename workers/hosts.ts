@@ -8,7 +8,7 @@ import type { CommandRunner } from '../activities/seams/command-runner.ts';
 import type { Store } from '../activities/seams/store.ts';
 import { createSshCommandRunner } from '../activities/ssh/command-runner.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
-import { findSoftwareFiles, nameSoftwareFile } from '../config/software-files.mjs';
+import { findSoftwareFiles, sha256File } from '../config/software-files.mjs';
 import { cacheDir, softwareDir } from '../config/tool-paths.mjs';
 import { setUp } from './set-up.ts';
 
@@ -33,7 +33,7 @@ export function createHostAccess(deps: {
   const files = createHostSoftware({
     folder: softwareDir(),
     findFiles: findSoftwareFiles,
-    nameFile: nameSoftwareFile,
+    digestOf: sha256File,
     programsOf: (version) => join(cacheDir(), 'kubernetes', version),
     setUp,
   });

@@ -14,6 +14,7 @@ export { lookIntoBackup } from './backup/look-into-backup.ts';
 export { rehearseManifest } from './backup/rehearse.ts';
 export { clusterWorkflow } from './cluster/cluster.ts';
 export { poolWorkflow } from './pool/pool.ts';
+export { tryPool } from './pool/try-pool.ts';
 export { planCluster } from './requests/plan-cluster.ts';
 export { recoverLostCluster } from './cluster/recover-lost-cluster.ts';
 export { recoverOntoNew } from './cluster/recover-onto-new.ts';

@@ -45,7 +45,7 @@ jobs:
         with: { persist-credentials: false, fetch-depth: 0 }
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: >-
-          apt-get update && apt-get install --yes --no-install-recommends fdisk jq libvirt-clients mmdebstrap ostree
+          apt-get update && apt-get install --yes --no-install-recommends fdisk hcloud-cli jq libvirt-clients mmdebstrap ostree
           qemu-system-arm qemu-system-x86 qemu-user-static qemu-utils xorriso
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }

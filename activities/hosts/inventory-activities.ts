@@ -25,6 +25,7 @@ import { hostTarget } from './host-target.ts';
 import { removeLoginScript } from '../../domain/hosts/own-login.ts';
 import { SshError } from '../ssh/errors.ts';
 import { admitHosts } from './firewall.ts';
+import { type ServerTypes, listServerTypes } from '../../domain/plan/list-servers.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
 export function createInventoryActivities(deps: {
@@ -50,13 +51,14 @@ export function createInventoryActivities(deps: {
       readonly turns: readonly HostTurn[];
       readonly comingHosts: readonly ComingHost[];
       readonly reserved: readonly string[];
-    }): Promise<ProjectedHosts> {
+    }): Promise<ProjectedHosts & { readonly storedTypes: ServerTypes }> {
       const entries = withComingHosts(await inventory.list(), request.comingHosts);
-      return projectHosts(
+      const projected = projectHosts(
         request.cluster,
         request.turns,
         entries.filter(({ host }) => !request.reserved.includes(host.name)),
       );
+      return { ...projected, storedTypes: listServerTypes(await inventory.pools.list()) };
     },
 
     /** `key` is the SSH private key for logging in to the host, and `jumpKey` that for its jump host. Both are sealed to the installation's key. */

@@ -31,7 +31,7 @@ import type { HostDeps } from './inventory.ts';
 import { isOff } from './power.ts';
 import { quarantineActor, setQuarantine } from './quarantine.ts';
 import { restartHost, switchOn } from './restart-host.ts';
-import { answers, answerTimeoutMs, createRunOnHost, createSendToHost, findArchitecture } from './run-on-host.ts';
+import { answers, answerTimeoutMs, createRunOnHost, findArchitecture } from './run-on-host.ts';
 import type { HostSoftware, SoftwareFile } from './software.ts';
 import { discardHost } from '../provisioner/order-hosts.ts';
 import { lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
@@ -39,6 +39,8 @@ import { createHostFirewall } from './firewall.ts';
 import { installRuntimeScript } from '../../domain/hosts/runtime-scripts.ts';
 import type { Runtime } from '../../api/runtime.ts';
 import { runsSlipway } from './own-host.ts';
+import { createSoftwareSpreader } from './spread-software.ts';
+import { fromKeptFile } from '../../domain/hosts/share-scripts.ts';
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
@@ -53,7 +55,7 @@ export function createHostMachines(
 ): Machines & { readonly release: (entry: HostEntry, signal: AbortSignal) => Promise<void> } {
   const { inventory, runner, software, now } = deps;
 
-  const [runOn, sendTo] = [createRunOnHost(runner), createSendToHost(runner)];
+  const [runOn, deliver] = [createRunOnHost(runner), createSoftwareSpreader(deps)];
 
   /**
    * Cleans the host, then releases it. If cleaning fails, puts the host in quarantine first, so that no other Machine
@@ -125,7 +127,8 @@ export function createHostMachines(
     },
     async install({ cluster, allocation, machine, version, needsNft = false, runtime, onProgress }, signal) {
       const { host, claim } = await requireHostOf(inventory, cluster, machine);
-      const { id, read } = await openSoftware(host, { version, onProgress }, signal);
+      const file = await openSoftware(host, { version, onProgress }, signal);
+      const { id } = file;
       const holdsEndpoint = claim?.made?.role === 'control-plane' && allocation.onControlPlanes !== undefined;
       const look = [
         lookForSoftwareScript,
@@ -146,7 +149,8 @@ export function createHostMachines(
         onProgress(`Kubernetes ${version} and its images`);
         const what = `installing Kubernetes ${version}`;
         if (!stdout.includes(`unpacked=${id}\n`)) {
-          await sendTo(host, what, unpackScript({ id }), { signal, input: read() });
+          await deliver({ cluster, host, file, what, onProgress, signal });
+          await runOn(host, what, fromKeptFile(file, unpackScript({ id })), { signal, timeoutMs: importTimeoutMs });
         }
         await runOn(host, what, installScript(), { signal, timeoutMs: importTimeoutMs });
       }
@@ -157,13 +161,15 @@ export function createHostMachines(
     },
     async stage({ cluster, machine, version, onProgress }, signal) {
       const { host } = await requireHostOf(inventory, cluster, machine);
-      const { id, read } = await openSoftware(host, { version, onProgress }, signal);
+      const file = await openSoftware(host, { version, onProgress }, signal);
+      const { id } = file;
       const { stdout } = await runOn(host, 'looking for software', lookForStagedScript, { signal, timeoutMs: changeTimeoutMs });
       if (!stdout.includes('\ninstalled\n')) throw new NotInstalledBySlipwayError(host.name, machine);
       onProgress(`Kubernetes ${version} and its images`);
       const what = `copying Kubernetes ${version}`;
       if (!stdout.includes(`staged=${id}\n`)) {
-        await sendTo(host, what, receiveStagedScript({ id }), { signal, input: read() });
+        await deliver({ cluster, host, file, what, onProgress, signal });
+        await runOn(host, what, fromKeptFile(file, receiveStagedScript({ id })), { signal, timeoutMs: importTimeoutMs });
       }
       await runOn(host, what, importStagedScript, { signal, timeoutMs: importTimeoutMs });
     },

@@ -2,7 +2,7 @@ import type { DesiredEndpoint } from '../../api/desired-cluster.ts';
 import { defaultRouterID } from '../../api/own-endpoint.ts';
 import { chooseHosts, type HostRequest } from '../../domain/hosts/choose-hosts.ts';
 import type { Host } from '../../domain/hosts/host.ts';
-import { withSpec } from '../../domain/hosts/order.ts';
+import { withSpec, isBalancedByCloud } from '../../domain/hosts/order.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { requireHosts } from '../provisioner/order-hosts.ts';
@@ -26,6 +26,14 @@ export async function orderLoadBalancer(
   if (!pools.some(({ name }) => name === pool)) {
     throw new NoHostError(cluster.name, `its load balancer needs the pool ${pool}, and no pool of this name has a provisioner`);
   }
+  if (
+    isBalancedByCloud(
+      pools.find(({ name }) => name === pool),
+      cluster,
+    )
+  ) {
+    return;
+  }
   for (;;) {
     const lacking = replicas - (await listCarriers(inventory, cluster)).length;
     if (lacking <= 0) return;
@@ -48,10 +56,11 @@ export async function findOrderedEndpoint(
   inventory: Inventory,
   cluster: ClusterIdentity,
   { pool }: Ordered,
-): Promise<{ readonly host: string } & Required<Pick<ClusterAllocation, 'loadBalancer'>>> {
+): Promise<{ readonly host: string } & Pick<ClusterAllocation, 'loadBalancer'>> {
   const endpoint = (await inventory.pools.findUse(pool, cluster.uid))?.prepared?.endpoint;
   if (endpoint === undefined) throw new NoHostError(cluster.name, `the provisioner of pool ${pool} has not created the cluster's endpoint`);
   const { host, virtualAddress } = endpoint;
+  if (virtualAddress === undefined) return { host: host.toLowerCase() };
   const hosts = (await listCarriers(inventory, cluster)).map(({ name }) => name);
   return { host: host.toLowerCase(), loadBalancer: { hosts, virtualAddress, virtualRouterID: defaultRouterID(virtualAddress) } };
 }

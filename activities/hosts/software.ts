@@ -3,8 +3,9 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { architectures, type Software } from '../../api/versions.mjs';
 import { VersionNotAvailableError } from '../docker/errors.ts';
+import type { SharedFile } from '../../domain/hosts/share-scripts.ts';
 
-export type SoftwareFile = {
+export type SoftwareFile = SharedFile & {
   /** Changes whenever the content does. */
   readonly id: string;
   /** Returns the compressed tar. */
@@ -26,8 +27,8 @@ type Sources = {
   readonly folder: string;
   /** Returns the paths of the files for this software, newest first. */
   readonly findFiles: (software: Software, folder: string) => readonly string[];
-  /** Returns the name that a file with this content must have. */
-  readonly nameFile: (software: Software, path: string) => Promise<string>;
+  /** Returns a file's SHA-256, with whose first digits its name ends. */
+  readonly digestOf: (path: string) => Promise<string>;
   /** Returns where set-up keeps a version's Kubernetes programs. Older versions of Slipway set up these, but wrote no software file. */
   readonly programsOf: (version: string) => string;
   /** Runs set-up with these flags. Returns what it printed if it failed. */
@@ -41,9 +42,9 @@ function flagsFor(software: Software): readonly string[] {
   return ['--only', 'hosts', isRuntime(software) ? '--runtime' : '--kubernetes-version', software.version, '--arch', software.architecture];
 }
 
-export function createHostSoftware({ folder, findFiles, nameFile, programsOf, setUp }: Sources): HostSoftware {
-  const verified = new Set<string>();
-  const underWay = new Map<string, Promise<string>>();
+export function createHostSoftware({ folder, findFiles, digestOf, programsOf, setUp }: Sources): HostSoftware {
+  const verified = new Map<string, SharedFile>();
+  const underWay = new Map<string, Promise<SharedFile & { readonly path: string }>>();
 
   const write = async (software: Software): Promise<string> => {
     const flags = flagsFor(software);
@@ -56,17 +57,18 @@ export function createHostSoftware({ folder, findFiles, nameFile, programsOf, se
   };
 
   /** Returns the path of the file. Finds a damaged one here, because on a host it would look like that host's failure. */
-  const provide = async (software: Software): Promise<string> => {
+  const provide = async (software: Software) => {
     const path = findFiles(software, folder)[0] ?? (await write(software));
     const { size, mtimeMs } = await stat(path);
     const state = `${path} ${size} ${mtimeMs}`;
-    if (!verified.has(state) && (await nameFile(software, path)) !== basename(path)) {
+    const file = verified.get(state) ?? { bytes: size, digest: await digestOf(path) };
+    if (!path.endsWith(`-${file.digest.slice(0, 12)}.tgz`)) {
       throw new VersionNotAvailableError(
         `${path} does not match the checksum in its name, so it is incomplete or damaged. Nothing was installed. Copy it again, or delete it and run: slipway setup ${flagsFor(software).join(' ')}`,
       );
     }
-    verified.add(state);
-    return path;
+    verified.set(state, file);
+    return { path, ...file };
   };
 
   return {
@@ -83,8 +85,8 @@ export function createHostSoftware({ folder, findFiles, nameFile, programsOf, se
       // Hosts that need the same file wait for a single run, which continues if one of them is cancelled.
       const providing = underWay.get(key) ?? provide(software).finally(() => underWay.delete(key));
       underWay.set(key, providing);
-      const path = await providing;
-      return { id: basename(path, '.tgz'), read: () => createReadStream(path, { highWaterMark: 256 * 1024 }) };
+      const { path, ...file } = await providing;
+      return { ...file, id: basename(path, '.tgz'), read: () => createReadStream(path, { highWaterMark: 256 * 1024 }) };
     },
   };
 }

@@ -47,7 +47,7 @@ export async function callProvisioner(
 
 /** Returns the command line of a provisioner. Slipway's own provisioners are run by their file paths, so they need not be on PATH. */
 function findProgram(command: string): readonly string[] {
-  const folder = ['libvirt', 'openstack'].find((name) => command === `slipway-${name}`);
+  const folder = ['hetzner', 'libvirt', 'openstack', 'proxmox'].find((name) => command === `slipway-${name}`);
   if (folder === undefined) return [command];
   return [process.execPath, fileURLToPath(new URL(`../../provisioners/${folder}/main${extname(import.meta.url)}`, import.meta.url))];
 }

@@ -64,8 +64,9 @@ export function createSurveyActivities({ provider, bootstrapper, workload, runne
       { cluster, allocation: { ...allocation, loadBalancerAddress: host } },
       cancellationSignal(),
     );
-    if (unfit !== undefined)
+    if (unfit !== undefined) {
       return { lacksEndpoint: `${unfit}. Name an unused address of the hosts' network: --control-plane-endpoint ADDRESS` };
+    }
     try {
       return (await provider.endpoint.listBackends(scope, cancellationSignal())).length === 0 ? { isEndpointDown: true } : {};
     } catch (error) {

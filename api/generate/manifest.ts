@@ -1,11 +1,13 @@
 import { stringify } from 'yaml';
 import { DEFAULT_BACKUP_SCHEDULE } from '../backup-schedule.ts';
 import { defined } from '../defined.ts';
-import { DEFAULT_NETWORK } from '../defaults.ts';
+import { DEFAULT_NETWORK, DEFAULT_PROVISIONER } from '../defaults.ts';
 import { FORMS, HOSTS, type ClusterKind, type Fields } from './generated-forms.ts';
 import { apiVersionOf } from '../kinds.ts';
 import { parseManifest } from '../read/parse-manifest.ts';
 import { describeProblem, type ManifestProblem } from '../read/manifest-problem.ts';
+import { CLOUDS, type CloudName } from './clouds.ts';
+import { LIMITS } from '../limits.ts';
 
 export type GenerateOptions = {
   readonly name: string;
@@ -23,6 +25,8 @@ export type GenerateOptions = {
   readonly controlPlaneEndpoint?: { readonly host: string; readonly port?: number };
   /** Instead of `controlPlaneEndpoint`: an unused address that the control planes hold themselves. */
   readonly virtualAddress?: string;
+  /** With ssh: the cloud whose provisioner makes the hosts. `parameters` replace its defaults. */
+  readonly cloud?: { readonly name: CloudName; readonly token: string; readonly parameters: Fields };
 };
 
 /**
@@ -93,7 +97,8 @@ const makeDocuments = (options: GenerateOptions): readonly Fields[] => {
   const { apiVersion = 'v1beta2', namespace = 'default', virtualAddress } = options;
   const endpoint = virtualAddress === undefined ? options.controlPlaneEndpoint : { host: virtualAddress };
   const form = FORMS[apiVersion];
-  const { infrastructureCluster, machineTemplate, machineSpec, infrastructureSpec } = options.infrastructure === 'ssh' ? HOSTS : form;
+  const hosts = options.cloud === undefined ? HOSTS : inPool(name, options.cloud.name);
+  const { infrastructureCluster, machineTemplate, machineSpec, infrastructureSpec } = options.infrastructure === 'ssh' ? hosts : form;
   const controlPlaneEndpoint = endpoint === undefined ? undefined : { port: DEFAULT_NETWORK.apiServerPort, ...endpoint };
   const [controlPlane, workers] = [`${name}-control-plane`, `${name}-md-0`];
   const make = (kind: ClusterKind, ownName: string, spec?: Fields): Fields => ({
@@ -142,6 +147,38 @@ const makeDocuments = (options: GenerateOptions): readonly Fields[] => {
       },
     }),
     ...(options.infrastructure === 'ssh' ? [makeSchedule(name, namespace)] : []),
+    ...(options.cloud === undefined ? [] : makePool({ name, namespace }, options.cloud, controlPlaneMachineCount + workerMachineCount)),
+  ];
+};
+
+const inPool = (pool: string, cloud: CloudName): typeof HOSTS => ({
+  ...HOSTS,
+  machineSpec: { template: { spec: { pool } } },
+  ...(CLOUDS[cloud].balances && { infrastructureSpec: { loadBalancer: { pool } } }),
+});
+
+/** Returns the pool of a cloud, with room for twice the Machines, and the Secret with its token. */
+const makePool = (
+  metadata: { readonly name: string; readonly namespace: string },
+  cloud: NonNullable<GenerateOptions['cloud']>,
+  machines: number,
+): readonly Fields[] => {
+  const { variable, parameters: defaults } = CLOUDS[cloud.name];
+  const [parameters, secret]: [Fields, string] = [{ ...defaults, ...cloud.parameters }, `${metadata.name}-${cloud.name}`];
+  const provisioner = {
+    command: `slipway-${cloud.name}`,
+    env: [{ name: variable, valueFrom: { secretKeyRef: { name: secret, key: 'token' } } }],
+    parameters,
+    maxMachines: Math.max(DEFAULT_PROVISIONER.maxMachines, Math.min(2 * machines, LIMITS.hosts)),
+  };
+  return [
+    {
+      apiVersion: apiVersionOf('SSHHostPool'),
+      kind: 'SSHHostPool',
+      metadata,
+      spec: { provisioner, ...defined({ nodeNetwork: parameters['network'] }) },
+    },
+    { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, name: secret }, stringData: { token: cloud.token } },
   ];
 };
 

@@ -152,10 +152,14 @@ const findOtherInfrastructure = (documents: readonly ManifestDocument[]): Manife
     .filter((document) => textAt(document, ['apiVersion'])?.startsWith(`${GROUPS.bootstrap}/`))
     .map((document) => textAt(document, ['kind']) ?? '')
     .find((kind) => !kind.startsWith('KubeadmConfig'));
+  const cloud = /^Hetzner|^Proxmox/.exec(first.kind)?.[0].toLowerCase();
   const ofWorkers = bootstrap === undefined ? '' : `, and each ${bootstrap} by a KubeadmConfigTemplate`;
   return problemAt(first.document, first.path, {
     reason: 'Unsupported value',
     message: `this manifest is for the provider ${first.kind.replace(/Cluster$/, '')}, whose kinds Slipway does not read`,
-    expected: `let a provisioner make its machines (docs/provisioners.md): keep the other documents, and replace its cluster by an SSHCluster and its machine templates by SSHMachineTemplates${ofWorkers}`,
+    expected:
+      cloud !== undefined
+        ? `write a new manifest: slipway generate cluster NAME --infrastructure ${cloud}`
+        : `let a provisioner make its machines (docs/provisioners.md): keep the other documents, and replace its cluster by an SSHCluster and its machine templates by SSHMachineTemplates${ofWorkers}`,
   });
 };

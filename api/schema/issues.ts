@@ -59,7 +59,9 @@ const builtInMessage = /^Invalid input/;
 const describeType = ({ expected, message }: Issue & { code: 'invalid_type' }, document: ManifestDocument, path: Path): Wrong => {
   const value = valueAt(document, path);
   const field = String(path.at(-1));
-  const example = Object.hasOwn(EXAMPLES, field) ? EXAMPLES[field] : undefined;
+  // A label may have a field's name, but not its meaning.
+  const isLabel = /labels$|annotations$/i.test(String(path.at(-2)));
+  const example = !isLabel && Object.hasOwn(EXAMPLES, field) ? EXAMPLES[field] : undefined;
   if (value === undefined || value === null) return missing(example ?? `add it: ${TYPES[expected]?.[0] ?? expected}`);
   const [article, instruction] = TYPES[expected] ?? [expected, `write a value of type ${expected}`];
   const otherForm = findOtherForm(field, value, expected);

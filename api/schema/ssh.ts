@@ -27,7 +27,9 @@ const loadBalancer = object({
     .describe('Instead of `onControlPlanes`: names of the inventory hosts that run HAProxy. If one fails, the address moves to another.'),
   pool: text(checkObjectName)
     .optional()
-    .describe("Instead of `hosts`: an SSHHostPool whose provisioner makes the endpoint's address, and two machines that run HAProxy."),
+    .describe(
+      'Instead of `hosts`: an SSHHostPool whose provisioner makes the endpoint: a load balancer of its cloud, or an address and two machines that run HAProxy.',
+    ),
   virtualRouterID: integer({ min: 1, max: 255, expected: 'use a number from 1 to 255 that no other VRRP router in the network has' })
     .optional()
     .describe('VRRP router ID, unique in the network. Default: the last number of the address.'),

@@ -5,16 +5,19 @@ import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
 import type { Wrong } from '../../api/validation/wrong.ts';
 import { versions } from '../../api/versions.mjs';
 import { UsageError } from '../../client/errors.ts';
-import { countArgument, endpointArgument } from '../flags.ts';
+import { countArgument, endpointArgument, collectArgument } from '../flags.ts';
 import { FAILS_WITH_MACHINE } from '../../api/own-endpoint.ts';
+import { CLOUDS, isCloud, type CloudName } from '../../api/generate/clouds.ts';
+import type { GenerateOptions } from '../../api/generate/manifest.ts';
 
 export type GenerateFlags = {
   readonly kubernetesVersion: string;
-  readonly controlPlaneMachineCount: number;
+  readonly controlPlaneMachineCount?: number;
   readonly workerMachineCount: number;
   readonly targetNamespace?: string;
   readonly apiVersion?: 'v1beta1' | 'v1beta2';
-  readonly infrastructure?: 'docker' | 'ssh';
+  readonly infrastructure?: 'docker' | 'ssh' | CloudName;
+  readonly parameter?: readonly string[];
   readonly controlPlaneEndpoint?: { readonly host: string; readonly port?: number };
   readonly virtualAddress?: string;
 };
@@ -23,18 +26,26 @@ export type GenerateFlags = {
 export function addGenerateFlags(command: Command): Command {
   return command
     .option('--kubernetes-version <version>', 'Kubernetes version', versions.kubernetes)
-    .option('--control-plane-machine-count <count>', 'number of control-plane Machines; must be odd', countArgument(1), 1)
+    .option(
+      '--control-plane-machine-count <count>',
+      'number of control-plane Machines; must be odd (default: 1, in a cloud 3)',
+      countArgument(1),
+    )
     .option('--worker-machine-count <count>', 'number of worker Machines', countArgument(0), 0)
     .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
     .addOption(
-      new Option('-i, --infrastructure <provider>', 'where the machines come from: docker creates containers, ssh uses your own hosts')
-        .choices(['docker', 'ssh'])
+      new Option(
+        '-i, --infrastructure <provider>',
+        'where the machines come from: docker creates containers, ssh uses your own hosts, and a cloud needs HCLOUD_TOKEN or PROXMOX_TOKEN',
+      )
+        .choices(['docker', 'ssh', ...Object.keys(CLOUDS)])
         .default('docker'),
     )
+    .option('--parameter <name=value>', 'with a cloud: a parameter of its provisioner; may be repeated', collectArgument)
     .addOption(
       new Option(
         '--virtual-address <address>',
-        "with ssh: an unused IPv4 address that the control planes hold as the cluster's endpoint",
+        "with ssh or proxmox: an unused IPv4 address that the control planes hold as the cluster's endpoint",
       ).conflicts('controlPlaneEndpoint'),
     )
     .option(
@@ -48,13 +59,21 @@ export function addGenerateFlags(command: Command): Command {
  * Returns a valid manifest as YAML.
  * @throws UsageError that names each flag with an invalid value
  */
-export async function generateFrom(name: string, { targetNamespace: namespace, ...flags }: GenerateFlags): Promise<string> {
+export async function generateFrom(name: string, { targetNamespace: namespace, ...given }: GenerateFlags): Promise<string> {
+  const cloud = readCloud(given);
+  const flags = {
+    ...given,
+    ...defined({ cloud }),
+    infrastructure: isCloud(given.infrastructure) ? 'ssh' : (given.infrastructure ?? 'docker'),
+    controlPlaneMachineCount: given.controlPlaneMachineCount ?? (cloud === undefined ? 1 : 3),
+  };
   if (flags.virtualAddress !== undefined && flags.infrastructure !== 'ssh') {
     throw new UsageError({ what: '--virtual-address is only for clusters on hosts', next: ['add --infrastructure ssh'] });
   }
   if (
     flags.infrastructure === 'ssh' &&
     flags.controlPlaneMachineCount > 1 &&
+    (cloud === undefined || !CLOUDS[cloud.name].balances) &&
     (flags.virtualAddress ?? flags.controlPlaneEndpoint) === undefined
   ) {
     throw new UsageError({
@@ -73,6 +92,28 @@ export async function generateFrom(name: string, { targetNamespace: namespace, .
     if (error instanceof InvalidGenerateOptionsError) throw wrongFlags(error.problems, flags);
     throw error;
   }
+}
+
+/** @throws UsageError if the cloud's token or a parameter that it needs is missing */
+function readCloud({ infrastructure: name, parameter = [], virtualAddress }: GenerateFlags): GenerateOptions['cloud'] {
+  if (!isCloud(name)) {
+    if (parameter.length > 0) throw new UsageError({ what: '--parameter is only for clouds', next: ['add --infrastructure with one'] });
+    return undefined;
+  }
+  const { variable, needs, balances } = CLOUDS[name];
+  const refuse = (what: string, next: string) => new UsageError({ what, next: [next, `docs/${name}.md has an example`] });
+  const token = process.env[variable];
+  if (!token) throw refuse(`the variable ${variable} is not set`, `export ${variable}=…   (the manifest will have it in a Secret)`);
+  if (balances && virtualAddress !== undefined) throw refuse(`the endpoint at ${name} is its load balancer`, 'leave out --virtual-address');
+  const entries = parameter.map((text) => {
+    const [, key, value] = /^(\w+)=(.+)$/.exec(text) ?? [];
+    if (key === undefined || value === undefined) throw refuse('--parameter needs a name and a value', 'write it as in --parameter cpu=4');
+    const isList = /^(nodes|nameServers|sshNetworks)$/.test(key);
+    return [key, isList ? value.split(',') : /^(cpu|vlan)$/.test(key) && /^\d+$/.test(value) ? Number(value) : value] as const;
+  });
+  const missing = needs.find((needed) => !entries.some(([key]) => key === needed));
+  if (missing !== undefined) throw refuse(`${name} needs the parameter ${missing}`, `add --parameter ${missing}=…`);
+  return { name, token, parameters: Object.fromEntries(entries) };
 }
 
 export type ClusterFlags = { readonly cluster: string; readonly targetNamespace?: string };

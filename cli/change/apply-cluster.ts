@@ -9,7 +9,7 @@ import { sealSecrets } from '../../client/change/seal-secrets.ts';
 import { sendApply } from '../../client/change/send-apply.ts';
 import { startSimulatorFor } from '../../client/change/start-simulator.ts';
 import { ConflictError } from '../../client/errors.ts';
-import { planInventory, listComingHosts } from '../../client/hosts/plan-inventory.ts';
+import { planInventory, describeComing } from '../../client/hosts/plan-inventory.ts';
 import { shellWord } from '../../client/shell-word.ts';
 import { isManaged } from '../../client/temporal/clusters.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
@@ -28,7 +28,7 @@ import { withTemporal } from '../with-temporal.ts';
 import { followAnswer, followOthers } from './carry-out.ts';
 import { requestPlan, agreeToLose } from './change-after-plan.ts';
 import { heedOtherFleets } from '../fleet/other-fleets.ts';
-import { listPlannedHosts } from '../../domain/plan/planned-hosts.ts';
+import { listPlannedHosts } from '../../domain/commands/planned-hosts.ts';
 
 /** Safety fields of an apply request: the revision and plan that the user saw, and whether --force was given. */
 type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan' | 'mayLose' | 'hosts'>;
@@ -49,7 +49,7 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
     const force = defined({ force: flags.force, outsideWindow: flags.outsideWindow });
     const plan = await requestPlan(
       session,
-      { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force }, comingHosts: listComingHosts(manifest) },
+      { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force }, ...describeComing([manifest]) },
       flags,
     );
     if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {

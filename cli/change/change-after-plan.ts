@@ -12,7 +12,7 @@ import type { FollowFlags, DataLossFlags } from '../flags.ts';
 import { renderPlan, renderPlanNotes, type ShownPlanFlags } from '../render/plan.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { carryOut } from './carry-out.ts';
-import { listPlannedHosts } from '../../domain/plan/planned-hosts.ts';
+import { listPlannedHosts } from '../../domain/commands/planned-hosts.ts';
 
 export type ChangeFlags = FollowFlags & ShownPlanFlags & { readonly cluster?: string; readonly dryRun?: true; readonly yes?: true };
 

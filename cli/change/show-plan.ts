@@ -7,7 +7,7 @@ import { renderPlan } from '../render/plan.ts';
 import { colorsFor, writeData } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { requestPlan } from './change-after-plan.ts';
-import { listComingHosts } from '../../client/hosts/plan-inventory.ts';
+import { describeComing } from '../../client/hosts/plan-inventory.ts';
 import type { ParsedManifest } from '../../api/read/parse-manifest.ts';
 
 export type PlanFlags = {
@@ -20,7 +20,7 @@ export async function showPlan(manifest: ParsedManifest, { force, output }: Plan
   const { cluster: desired } = manifest;
   const plan = await withTemporal(async (session) => {
     const request = { desired: await sealSecrets(session, desired), ...defined({ force }) };
-    return requestPlan(session, { cluster: desired.name, command: 'apply', request, comingHosts: listComingHosts(manifest) }, { output });
+    return requestPlan(session, { cluster: desired.name, command: 'apply', request, ...describeComing([manifest]) }, { output });
   });
   if (output === 'json' || output === 'yaml') await writeValue({ kind: 'ClusterPlan', ...plan }, output);
   else writeData(renderPlan(plan, colorsFor(process.stdout), { output }));

@@ -10,6 +10,7 @@ import {
   type DataLossFlags,
 } from '../flags.ts';
 import type { AddFlags, ImportFlags } from '../hosts/add-hosts.ts';
+import type { TryFlags } from '../hosts/try-pool.ts';
 import type { CheckFlags } from '../hosts/check-hosts.ts';
 import type { PatchFlags, PatchScheduleFlags } from '../hosts/patch-hosts.ts';
 import { outputFormats, outputOption, type OutputFormat } from '../output.ts';
@@ -28,6 +29,7 @@ export function register(command: Command): void {
   registerImport(command.command('import'));
   registerShowing(command);
   registerCheck(command.command('check'));
+  registerTry(command.command('try'));
   registerUse(command);
   registerPatch(command);
 }
@@ -116,6 +118,21 @@ function registerCheck(command: Command): void {
     .addOption(outputOption())
     .option(...reasonFlag)
     .action(async (names: readonly string[], flags: CheckFlags) => (await import('../hosts/check-hosts.ts')).checkHosts(names, flags));
+}
+
+function registerTry(command: Command): void {
+  command
+    .summary("try a pool's provisioner with one machine")
+    .description(
+      'Makes one machine, repeats the request, lists the machine, logs in, checks it as a host, and removes everything.\n' +
+        'The report has no secrets. Exits with 1 if a step fails.',
+    )
+    .argument('<pool/name>', 'a pool that `slipway host import` or `slipway apply` has stored')
+    .option('--endpoint', 'also ask for an endpoint, such as a load balancer')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .addOption(outputOption())
+    .option(...reasonFlag)
+    .action(async (pool: string, flags: TryFlags) => (await import('../hosts/try-pool.ts')).tryPool(pool, flags));
 }
 
 function registerUse(command: Command): void {

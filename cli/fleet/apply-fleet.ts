@@ -24,7 +24,7 @@ import type { FleetView } from '../../domain/fleet/view-fleet.ts';
 import type { FleetOptions } from '../../domain/fleet/fleet-state.ts';
 import { asTyped, renderNext } from '../render/next.ts';
 import { exitCodeOf } from '../exit-codes.ts';
-import { listPlannedHosts } from '../../domain/plan/planned-hosts.ts';
+import { listPlannedHosts } from '../../domain/commands/planned-hosts.ts';
 
 /**
  * Prints the plan of a fleet, asks for confirmation, hands the manifests to the fleet's workflow and shows the progress.

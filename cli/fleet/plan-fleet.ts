@@ -18,7 +18,7 @@ import { renderPlanNotes } from '../render/plan.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { heedOtherFleets } from './other-fleets.ts';
-import { listComingHosts } from '../../client/hosts/plan-inventory.ts';
+import { describeComing } from '../../client/hosts/plan-inventory.ts';
 
 export type FleetManifests = { readonly fleet: DesiredFleet; readonly manifests: readonly ParsedManifest[] };
 
@@ -53,7 +53,7 @@ export async function planFleet(
       input: {
         manifests: part,
         fetchId,
-        comingHosts: manifests.flatMap(listComingHosts),
+        ...describeComing(manifests),
         takenHosts: listNamedHosts(before),
         ...defined({ force }),
       },

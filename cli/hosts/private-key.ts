@@ -32,8 +32,9 @@ export async function readPrivateKey(written: string): Promise<PrivateKey> {
     const wrong = checkPrivateKey(file);
     if (wrong !== undefined) return { problem: `${path} ${wrong.message}`, next: wrong.expected };
     const key = await unlockKey(file, path, passphrasePrompt());
-    if (existsSync(`${path}-cert.pub`))
+    if (existsSync(`${path}-cert.pub`)) {
       return { key, warning: `${noCertificates}. If the host accepts ${path} only with its certificate, ${withOwnSsh}` };
+    }
     if (uid !== process.getuid?.() || (mode & 0o077) === 0) return { key };
     return {
       key,

@@ -7,7 +7,7 @@ import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory, writeSuccess } from '../terminal.ts';
 import { passphrasePrompt } from './passphrase-prompt.ts';
 import { writePlaced } from './read-hosts.ts';
-import type { AddedHost } from '../../activities/hosts/add-host.ts';
+import type { ResultOf } from '../../client/temporal/run-workflow.ts';
 
 /** Asks for passphrases on the terminal, and prints one line for each host. */
 export function terminalDialog(): HostDialog {
@@ -31,7 +31,7 @@ function tellRefused({ kind, what, next }: HostRefusal, place: string): void {
  * @returns whether the host can become a Machine
  */
 export function tellAdded(
-  { host, updated, runsSlipway, movedIn }: Exclude<AddedHost, { refused: unknown }>,
+  { host, updated, runsSlipway, movedIn }: Exclude<ResultOf<'addHosts'>[number], { refused: unknown }>,
   { whole }: { readonly whole: boolean },
 ): boolean {
   const colors = colorsFor(process.stderr);
@@ -44,10 +44,11 @@ export function tellAdded(
     // Always shows a refused tunnel, because it would otherwise appear only as an API server that does not answer.
     const shown = findings.filter(({ check }) => whole || check === 'tunnel');
     if (shown.length > 0) writeStory(renderFindings(shown, colors));
-    if (runsSlipway)
+    if (runsSlipway) {
       writeStory(
         `Slipway itself runs on host ${name}, and changes it last. It needs \`slipway up --service\` to go on after a reboot, and SLIPWAY_BACKUPS on another computer.`,
       );
+    }
     if (movedIn?.made?.role === 'control-plane') {
       writeStory(
         renderNext([`slipway recover cluster/${movedIn.cluster.name}   (once all its hosts have their new addresses; it loses no data)`]),

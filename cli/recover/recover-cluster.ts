@@ -3,7 +3,7 @@ import { currentActor, currentCaller } from '../../client/actor.ts';
 import { sendCommand } from '../../client/change/send-command.ts';
 import { ConflictError, DeletedClusterError } from '../../client/errors.ts';
 import { findCluster } from '../../client/temporal/clusters.ts';
-import { runWorkflow } from '../../client/temporal/run-workflow.ts';
+import { runWorkflow, type InputOf } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { recover, attachToRecovery, type RecoverRequest } from '../../domain/commands/recover.ts';
 import { lossesOfLost } from '../../domain/recovery/accept-recovery.ts';
@@ -30,7 +30,6 @@ import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
 import { askInventory } from '../../client/hosts/ask-inventory.ts';
 import { hasMoved } from '../../domain/recovery/moved-hosts.ts';
 import { pauseMinutes } from '../../domain/kubeadm/stop-control-plane.ts';
-import type { SurveyInput } from '../../workflows/cluster/survey-recovery.ts';
 
 export type RecoverFlags = FollowFlags &
   PlanOutputFlags & {
@@ -215,7 +214,7 @@ export function adviseNewCluster(backupId: string, error: unknown): unknown {
 function survey(
   session: TemporalSession,
   { identity, allocation, machines }: ClusterState,
-  backup: SurveyInput['backup'],
+  backup: InputOf<'surveyRecovery'>['backup'],
   { endpoint }: RecoverFlags,
 ): Promise<RecoverySurvey> {
   return runWorkflow(session, {

@@ -5,6 +5,7 @@ import type { HostDialog } from './host-dialog.ts';
 import { savePools, saveProbes } from './send-hosts.ts';
 import type { ComingHost } from '../../domain/plan/project-hosts.ts';
 import { defined } from '../../api/defined.ts';
+import { listServerTypes } from '../../domain/plan/list-servers.ts';
 
 /** What an apply changes in the inventory before it changes a cluster. */
 export type InventoryPlan = {
@@ -57,11 +58,19 @@ function distinct<Item>(items: readonly Item[]): readonly Item[] {
   return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
 }
 /** Returns what a plan must know of a manifest's hosts to choose among them. */
-export function listComingHosts({ hosts = [] }: Pick<ParsedManifest, 'hosts'>): readonly ComingHost[] {
+function listComingHosts({ hosts = [] }: Pick<ParsedManifest, 'hosts'>): readonly ComingHost[] {
   return hosts.map(({ name, pool, labels, failureDomain, reuseForControlPlane }) => ({
     name,
     pool,
     labels,
     ...defined({ failureDomain, reuseForControlPlane }),
   }));
+}
+
+/** Returns what a plan must know of the hosts and pools that an apply stores first. */
+export function describeComing(manifests: readonly Pick<ParsedManifest, 'hosts' | 'pools'>[]) {
+  const pools = manifests
+    .flatMap((each) => each.pools ?? [])
+    .map(({ name, provisioner }) => ({ name, parameters: provisioner.parameters }));
+  return { comingHosts: manifests.flatMap(listComingHosts), serverTypes: listServerTypes(pools) };
 }

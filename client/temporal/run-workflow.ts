@@ -39,6 +39,7 @@ const listed: ReadonlySet<WorkflowType> = new Set([
   'cleanHosts',
   'cordonHost',
   'removeHost',
+  'tryPool',
   'loadImages',
   'revokeKubeconfig',
 ]);

@@ -12,7 +12,7 @@ import { checkEncryption } from './settle-safeguards.ts';
 import { checkNetworkCharts } from '../helm/keep-network.ts';
 import { checkMove } from '../rollout/endpoint-move.ts';
 import { checkRotations } from '../rollout/rotate-keys.ts';
-import { checkAccess } from '../rollout/argument-effects.ts';
+import { checkAccess } from '../kubeadm/argument-effects.ts';
 
 /** Refuses to replace Machines if the cluster is not created yet or is being deleted. */
 export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {

@@ -23,7 +23,7 @@ import { scale } from './scale.ts';
 import { schedule } from './schedule.ts';
 import { undo } from './undo.ts';
 import { adopt, refuseMovedOn } from './adopt.ts';
-import { keepToHosts } from '../plan/planned-hosts.ts';
+import { keepToHosts } from './planned-hosts.ts';
 
 /** All commands that change a cluster. The keys are the names of the cluster workflow's updates. */
 const table = {

@@ -14,6 +14,7 @@ import {
   failedCallOf,
   withoutBastions,
   withSpec,
+  isBalancedByCloud,
 } from './order.ts';
 import type { Order, OrderSpec, PoolState, PoolUse, FailedCall } from './order.ts';
 
@@ -166,6 +167,7 @@ function decideOrders(orders: readonly Order[], facts: PoolFacts): readonly Pool
 }
 
 function whyUseless(order: Order, { pool, hosts }: PoolFacts): string | undefined {
+  if (order.spec.role === 'load-balancer' && isBalancedByCloud(pool, order.cluster)) return 'the cloud balances';
   if (order.phase !== 'ready') return undefined;
   const entry = hosts.get(order.id);
   if (entry === undefined) return 'its host is no longer in the inventory';

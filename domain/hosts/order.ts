@@ -253,3 +253,9 @@ export function orderedPlace(pool: string, { cluster, machineId, providerID, nod
   const ofOpenStack = pool === nameOpenStackPool(cluster) ? openStackProviderID(machineId) : undefined;
   return { pool, labels: nodeLabels, ...defined({ providerID: providerID ?? ofOpenStack }) };
 }
+
+/** True if the provisioner has made a load balancer of its cloud, so that the cluster needs no machines for one. */
+export function isBalancedByCloud(pool: PoolState | undefined, { uid }: Pick<ClusterIdentity, 'uid'>): boolean {
+  const endpoint = pool?.uses.find(({ cluster }) => cluster.uid === uid)?.prepared?.endpoint;
+  return endpoint !== undefined && endpoint.virtualAddress === undefined;
+}

@@ -37,7 +37,7 @@ count_pods() {
 has_pods() { count_pods && [ "$unready" -le "$unready_before" ] && [ "$surplus" -le "$surplus_before" ]; }
 has_endpoint() { ask ${isWorker ? 'kubelet' : 'admin'} --raw /livez >/dev/null; }
 has_dns() {
-  server=$({ grep -oE 'cluster-dns=[0-9.]+' /var/lib/kubelet/kubeadm-flags.env; grep -hsA 1 ^clusterDNS /var/lib/kubelet/config.yaml; } | grep -oE '[0-9]+([.][0-9]+){3}' | head -n 1)
+  server=$({ grep -oE 'cluster-dns=[0-9.]+' /var/lib/kubelet/kubeadm-flags.env || true; grep -hsA 1 ^clusterDNS /var/lib/kubelet/config.yaml; } | grep -oE '[0-9]+([.][0-9]+){3}' | head -n 1)
   # The tenth byte counts the answers.
   answers=$(timeout 3 bash -c 'exec 3<>"/dev/tcp/$0/53"; printf "$1" >&3; od -An -tu1 -j9 -N1 <&3' "$server" '${renderQuery(network.serviceDomain)}' 2>/dev/null)
   [ "\${answers:-0}" -gt 0 ]

@@ -38,6 +38,8 @@ export type ClusterPlan = Prediction & {
   readonly drift?: readonly Drift[];
   /** Revision of the cluster's specification that the plan is based on. Undefined for a new cluster. */
   readonly revision?: number;
+  /** The servers that are paid for once the plan is done. */
+  readonly paidFor?: string;
   readonly refusal?: 'Conflict' | 'ChangeNotSupported' | 'NotFound' | 'Invalid';
 };
 

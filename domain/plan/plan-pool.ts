@@ -115,10 +115,10 @@ function upgradeInPlace(state: ClusterState, pool: Pool, { machines, upgrades, d
   const remove = decision.remove.filter(({ machine }, index) => index < surplus || !upgrades.some((step) => step.machine === machine));
   const chosen = decision.remove.filter((removal) => !remove.includes(removal)).map(({ machine }) => machine);
   const begun = pool.machines.filter(({ upgrading }) => upgrading !== undefined).map(({ name }) => name);
-  const available = new Set(machines.filter((each) => each.available && !begun.includes(each.name)).map(({ name }) => name));
+  const ready = new Set(machines.filter((each) => each.available && !begun.includes(each.name)).map(({ name }) => name));
   // Slipway's own host gives its turn to another Machine.
-  const own = pool.machines.find(({ name, runsSlipway }) => runsSlipway && available.has(name))?.name;
-  const other = upgrades.find(({ machine = '' }) => available.has(machine) && !chosen.includes(machine))?.machine;
+  const own = pool.machines.find(({ name, runsSlipway }) => runsSlipway && ready.has(name))?.name;
+  const other = upgrades.find(({ machine = '' }) => ready.has(machine) && !chosen.includes(machine))?.machine;
   const due = chosen.map((name) => (name === own ? (other ?? name) : name));
   const unwell = machines.filter(
     ({ name, available, sick }) => due.includes(name) && !begun.includes(name) && (!available || sick === true),

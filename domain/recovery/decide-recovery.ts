@@ -98,13 +98,13 @@ function sortMachines(situation: Situation, own: readonly Machine[]): Pick<Recov
   for (const machine of own.filter((each) => needsReset(situation, each)).toSorted((a, b) => rank(a) - rank(b))) {
     const hasRoom = untouched + reused.length < (findOwner(desired, machine)?.replicas ?? 0);
     const why = whyUnusable(situation, machine) ?? (hasRoom ? undefined : 'the backup has fewer replicas');
-    if (why === undefined)
+    if (why === undefined) {
       reused.push({
         ...machine,
         ...survey.answering.find(({ name }) => name === machine.name),
         address: survey.addresses?.[machine.name] ?? machine.address,
       });
-    else dropped.push({ machine, why, claims: claims(machine) });
+    } else dropped.push({ machine, why, claims: claims(machine) });
   }
   return { reused, dropped };
 }
@@ -119,8 +119,9 @@ function needsReset({ state, backup, desired, survey, newEndpoint }: Situation, 
     newEndpoint !== undefined ||
     survey.hasOtherKeys === true ||
     (hasMoved(survey, machine) && survey.answering.some(({ name }) => name === machine.name))
-  )
+  ) {
     return true;
+  }
   const { version } = findOwner(desired, machine) ?? desired.controlPlane;
   return isNewNode(backup, machine) || isOlder(version, (machine.upgrading ?? machine).version) || isBehindBackup(backup, machine);
 }

@@ -29,8 +29,9 @@ export function findNewEndpoint({ allocation, machines }: Cluster, { addresses, 
 /** Returns why a recovery cannot give the cluster this endpoint. */
 export function whyNoNewEndpoint({ allocation, desired }: Cluster, { host, port }: EndpointChoice): string | undefined {
   const old = desired.endpoint;
-  if (allocation?.apiServerHost === undefined || old?.ordered !== undefined)
+  if (allocation?.apiServerHost === undefined || old?.ordered !== undefined) {
     return 'Slipway or a provisioner chooses the endpoint of this cluster';
+  }
   if (old === undefined) return "the cluster's endpoint is its control plane's address, and follows that by itself";
   if (desired.controlPlane.bootstrap.files.some(({ path }) => path.includes('kube-vip'))) {
     return `kube-vip's files hold the endpoint. Make a new cluster, which gets them rewritten: slipway recover cluster/NEW --from cluster/${desired.name}`;

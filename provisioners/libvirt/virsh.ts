@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { runProgram } from '../run-program.ts';
 import { Refused } from '../serve-request.ts';
 
 /** Options of a virsh command, without their dashes. `true` is an option without a value. */
@@ -17,18 +17,4 @@ export function connect(uri: string): Virsh {
       throw isFull && ['start', 'vol-create-as', 'vol-upload'].includes(command) ? new Refused('NoCapacity', error.message) : error;
     }
   };
-}
-
-/** Runs a program in the C locale, because callers parse its output. `what` names the call in errors. */
-export function runProgram(program: string, args: readonly string[], what = program): Promise<Buffer> {
-  return new Promise((resolve, reject) => {
-    const options = { env: { ...process.env, LC_ALL: 'C' }, encoding: 'buffer', maxBuffer: 16 * 1024 * 1024 } as const;
-    const child = execFile(program, args, options, (error, stdout, stderr) => {
-      if (error === null) resolve(stdout);
-      else if (error.code === 'ENOENT') reject(new Error(`the program "${program}" is not on the worker's PATH: install it`));
-      else reject(new Error(`${what}: ${stderr.toString().trim() || `ended with ${error.signal ?? error.code}`}`));
-    });
-    // Closes standard input, because virsh would otherwise wait for a password.
-    child.stdin?.end();
-  });
 }

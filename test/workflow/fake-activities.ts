@@ -366,7 +366,7 @@ function inventoryActivities(act: Act): ReturnType<typeof createInventoryActivit
     };
   return {
     listHosts: listing('listHosts'),
-    previewHosts: async () => ({ hosts: {}, warnings: [] }),
+    previewHosts: async () => ({ hosts: {}, warnings: [], storedTypes: {} }),
     addHost: async ({ address }) => {
       await act('addHost');
       return { host: host(address), updated: false };

@@ -19,7 +19,7 @@ import type { ClusterInbox } from './cluster-inbox.ts';
 import { onHost } from '../contracts/host-activities.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 import { templateWhileHeld } from '../../domain/plan/control-plane-rollout.ts';
-import { takePlannedHosts } from '../../domain/plan/planned-hosts.ts';
+import { takePlannedHosts } from '../../domain/commands/planned-hosts.ts';
 
 /**
  * Allocates the cluster's subnet and endpoint, and a name, address and SSH port for each missing Machine. They are recorded before anything

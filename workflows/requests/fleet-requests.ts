@@ -26,7 +26,8 @@ export async function planClusters({
   comingHosts = [],
   takenHosts = [],
   ...shared
-}: Manifests & Pick<PlanInput, 'comingHosts' | 'takenHosts'> & { readonly force?: true; readonly fetchId?: string }): Promise<
+}: Manifests &
+  Pick<PlanInput, 'comingHosts' | 'takenHosts' | 'serverTypes'> & { readonly force?: true; readonly fetchId?: string }): Promise<
   readonly MemberPlan[]
 > {
   const comparisons = await compareManifests({ manifests, ...shared });

@@ -35,10 +35,11 @@ import { warnOfMirror } from '../../domain/mirror/mirror-object.ts';
 import type { createInventoryActivities } from '../../activities/hosts/inventory-activities.ts';
 import { listHostTurns } from '../../domain/plan/project-hosts.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
-import { listPlannedHosts } from '../../domain/plan/planned-hosts.ts';
-import { warnOfArguments } from '../../domain/rollout/argument-effects.ts';
+import { listPlannedHosts } from '../../domain/commands/planned-hosts.ts';
+import { warnOfArguments } from '../../domain/kubeadm/argument-effects.ts';
 import { warnOfLeftParts } from '../../domain/rollout/template-parts.ts';
 import { warnOfIgnored } from '../../api/compare/compare-desired.ts';
+import { describeServers } from '../../domain/plan/list-servers.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
@@ -79,11 +80,15 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
 }
 
 /** Adds the hosts that the plan's new Machines get. */
-async function withHosts({ comingHosts = [], takenHosts = [] }: PlanInput, decision: Decision, plan: ClusterPlan): Promise<ClusterPlan> {
+async function withHosts(
+  { comingHosts = [], takenHosts = [], serverTypes }: PlanInput,
+  decision: Decision,
+  plan: ClusterPlan,
+): Promise<ClusterPlan> {
   const turns = decision.action === 'accept' ? listHostTurns(decision.state.desired, plan.steps) : [];
   if (decision.action !== 'accept' || turns.length === 0) return plan;
   const { identity: cluster, desired } = decision.state;
-  const { hosts, warnings } = await previewHosts({
+  const { hosts, warnings, storedTypes } = await previewHosts({
     cluster,
     turns,
     comingHosts,
@@ -93,7 +98,12 @@ async function withHosts({ comingHosts = [], takenHosts = [] }: PlanInput, decis
     step.kind === 'ProvisionMachine' ? { ...step, ...defined({ host: hosts[step.machine ?? ''] }) } : step,
   );
   const order = plan.order && orderOf(desired, steps, listPlannedHosts(steps));
-  return { ...plan, steps, ...defined({ order }), ...withoutEmpty({ warnings: [...(plan.warnings ?? []), ...warnings] }) };
+  return {
+    ...plan,
+    steps,
+    ...defined({ order, paidFor: describeServers(desired, steps, { ...storedTypes, ...serverTypes }) }),
+    ...withoutEmpty({ warnings: [...(plan.warnings ?? []), ...warnings] }),
+  };
 }
 
 function warnOfChange(before: ClusterState, after: ClusterState): readonly string[] {

@@ -76,7 +76,7 @@ describe('backups in a directory', () => {
 });
 
 test('the empty mount point of a disk that has had backups is refused, until a person marks it', async () => {
-  const [folder, signal] = [scratchOfTest(), AbortSignal.timeout(10_000)];
+  const folder = scratchOfTest();
   const path = join(folder, 'mnt');
   await mkdir(path);
   const destination = createDirectoryDestination({ path, create: false, store: await openFileStore(join(folder, 'store')) });

@@ -9,7 +9,7 @@ import { docker } from '../../e2e/harness/docker.ts';
 import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
 
 const network = `provisioner-${randomBytes(3).toString('hex')}`;
-const image = `slipway/base:${versions.debian}`;
+export const image = `slipway/base:${versions.debian}`;
 
 /** Returns the names of the machines that the provisioner has made. */
 export const containers = async (): Promise<readonly string[]> =>

@@ -123,13 +123,14 @@ test("the upgrade comes to Slipway's own host last", slowly, async () => {
   await expectWhole('after-upgrade');
 });
 
+const hasEnded = async () => /-patch-\d+ .*Succeeded/.test((await run('npx slipway get operations --cluster lab')).stdout);
+
 test("a patch reboots Slipway's own host, and goes on by itself", slowly, async () => {
   // The hosts' only source has no updates.
   const noUpdates = `mkdir -p /srv/none; : >/srv/none/Packages; rm /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/srv/none ./' >/etc/apt/sources.list`;
   for (const { name } of lab.hosts) await readInside(name, noUpdates);
   await readInside(computer, 'touch /run/reboot-required');
   await follow('Update the hosts').catch(note);
-  const hasEnded = async () => /-patch-\d+ .*Succeeded/.test((await run('npx slipway get operations --cluster lab')).stdout);
   await untilTrue('the end of the patch', hasEnded, { everyMs: 10_000, timeoutMs: 10 * 60_000 });
   expect((await docker.getContainer(computer).inspect()).RestartCount).toBe(1);
   await expectWhole('after-patch');
@@ -168,6 +169,7 @@ test('all hosts and the endpoint move to the network of a new router', slowly, a
 
 test("the guide's recovery brings back a deleted object", slowly, async () => {
   writer.abort();
+  await succeed('cp new.kubeconfig lab.kubeconfig');
   expect(await follow('Break it')).toContain('successfully rolled out');
 });
 

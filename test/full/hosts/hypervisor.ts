@@ -106,7 +106,7 @@ async function ensureBuilt(script: string, argument: string, env: Readonly<Recor
   return folder;
 }
 
-async function ensureCloudImage(): Promise<string> {
+export async function ensureCloudImage(): Promise<string> {
   return join(await ensureBuilt('cloud-image.sh', versions.debian), 'disk.img');
 }
 

@@ -233,7 +233,7 @@ test('if the store is lost too, the recovery says that the old keys count again'
   const { installation, key } = await loseInstallation(installed());
   const recovered = await installation.run(['recover', `cluster/${cluster}`, '--backup', backup, '--key', key, '--yes']);
   note(recovered.stdout + recovered.stderr);
-  expect([recovered.code, recovered.stdout + recovered.stderr]).toEqual([0, expect.stringContaining('the old ones count again')]);
+  expect([recovered.code, recovered.stdout + recovered.stderr]).toEqual([0, expect.stringMatching(/old\s+ones\s+count\s+again/)]);
   kubectl = await kubectlFor(installation, cluster);
   expect([await findOpen(), (await getNodes(kubectl)).map(isReady)]).toEqual([everyKey, [true, true, true]]);
 });

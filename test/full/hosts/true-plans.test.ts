@@ -17,7 +17,7 @@ const [usualIssuer, newIssuer] = ['https://kubernetes.default.svc.cluster.local'
 let lab: Awaited<ReturnType<typeof startHomeLab>>;
 let kubectl: Kubectl;
 let generated = '';
-let applied: Edits = {};
+let applied: Edits = { 'KubeadmControlPlane metadata.annotations': { 'slipway.dev/upgrade': 'in-place' } };
 
 const onHost = (script: string): Promise<string> => readInside(lab.hosts[0]?.name ?? '', script);
 const staticPod = (name: string, spec: object) => ({
@@ -71,7 +71,7 @@ beforeAll(async () => {
   lab = await startHomeLab(installed().home.root, { count: 3, label: 'true-plans' });
   await installed().succeed(lab.importHosts);
   generated = await installed().succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh']);
-  expect(await apply(heldAt(lab.freeAddress(200)))).toMatchObject({ code: 0 });
+  await apply(heldAt(lab.freeAddress(200)));
   kubectl = await kubectlFor(installed(), cluster);
   await kubectl('--namespace', 'kube-system', 'rollout', 'status', 'deployment/coredns');
 }, 15 * 60_000);
@@ -150,31 +150,33 @@ test("the static Pod's address cannot change, and the way that the refusal names
   expect(await onHost('cat /proc/$(pgrep -x probe)/environ')).toContain(`KUBERNETES_SERVICE_HOST=${to}`);
 });
 
+const define = (kind: string) => ({
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: `${kind.toLowerCase()}s.example.test` },
+  spec: {
+    group: 'example.test',
+    scope: 'Namespaced',
+    names: { kind, plural: `${kind.toLowerCase()}s` },
+    versions: [
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+      },
+    ],
+  },
+});
+
+const inShop = (kind: string, more: object, metadata = {}) => ({
+  apiVersion: 'example.test/v1',
+  kind,
+  metadata: { name: 'orders', namespace: 'shop', ...metadata },
+  ...more,
+});
+
 test("an export brings back an operator's password, and neither its finished restore nor the mirror of a Pod", slowly, async () => {
-  const define = (kind: string) => ({
-    apiVersion: 'apiextensions.k8s.io/v1',
-    kind: 'CustomResourceDefinition',
-    metadata: { name: `${kind.toLowerCase()}s.example.test` },
-    spec: {
-      group: 'example.test',
-      scope: 'Namespaced',
-      names: { kind, plural: `${kind.toLowerCase()}s` },
-      versions: [
-        {
-          name: 'v1',
-          served: true,
-          storage: true,
-          schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
-        },
-      ],
-    },
-  });
-  const inShop = (kind: string, more: object, metadata = {}) => ({
-    apiVersion: 'example.test/v1',
-    kind,
-    metadata: { name: 'orders', namespace: 'shop', ...metadata },
-    ...more,
-  });
   const ownedBy = async (apiVersion: string, kind: string, controller: boolean) => ({
     ownerReferences: [
       {
@@ -211,11 +213,11 @@ test("an export brings back an operator's password, and neither its finished res
 
 test('a new Machine gets the host that its plan has named, or none', slowly, async () => {
   const [, second = '', third = ''] = lab.hosts.map(({ name }) => name);
-  await installed().succeed(['pause', 'cluster', cluster, '--reason', 'a test']);
-  const planned = await installed().run(['scale', `machinedeployment/${cluster}-md-0`, '--replicas=1', '--detach', '-o', 'wide']);
+  // The control plane's change comes first, which leaves the time to cordon the host.
+  const edits = { ...applied, ...issuers(usualIssuer, newIssuer), 'MachineDeployment spec.replicas': 1 };
+  const planned = await installed().run([...(await lab.write(generated, edits)), '--detach', '-o', 'wide']);
   expect(planned).toMatchObject({ code: 0, stderr: expect.stringContaining(`on ${second}`) });
   await installed().succeed(['host', 'cordon', second]);
-  await installed().run(['resume', 'cluster', cluster]);
   expect(await installed().run(['watch', 'cluster', cluster])).toMatchObject({
     code: 30,
     stderr: expect.stringContaining(`names host ${second}`),

@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { requireHostOf } from '../../../activities/hosts/host-of-machine.ts';
 import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
@@ -10,7 +9,7 @@ import { sealText } from '../../../api/secrets/sealed-text.ts';
 import { stateOfHost } from '../../../domain/hosts/host-state.ts';
 import { createKeyPair } from '../ssh/in-process-server.ts';
 import { lendHost, type LentHost } from './support/lent-host.ts';
-import { noSoftware } from './support/no-software.ts';
+import { noSoftware, softwareFile } from './support/no-software.ts';
 import { openInventory, type OpenInventory } from './support/open-inventory.ts';
 
 const cluster = { installation: 'test', name: 'demo', uid: 'uid-demo' };
@@ -27,7 +26,7 @@ async function open() {
   await run((activities) =>
     activities.addHost({ address: '127.0.0.1', name: 'one', port: host.port, user: 'admin', key, trustOnFirstUse: true }),
   );
-  const software = { ...noSoftware, open: async () => ({ id: 'v1.34.4-1', read: () => Readable.from([]) }) };
+  const software = { ...noSoftware, open: async () => softwareFile('v1.34.4-1', Buffer.alloc(0)) };
   const infrastructure = createHostInfrastructure({ inventory, host: 'local', runner, software, isDeleted: async () => false });
   const claim = () => infrastructure.addresses.claimPlaces({ cluster, names: [machine.machine] });
   const state = async () => stateOfHost(await inventory.find('one'));

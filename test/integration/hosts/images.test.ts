@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process';
-import { Readable } from 'node:stream';
 import { once } from 'node:events';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -13,6 +12,7 @@ import { fakePrograms } from '../../fake-programs.ts';
 import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { serverOfTest } from '../ssh/connect.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
+import { softwareFile } from './support/no-software.ts';
 import { openInventory } from './support/open-inventory.ts';
 
 const cluster = { installation: 'test', name: 'demo', uid: 'uid-demo' };
@@ -60,7 +60,7 @@ async function open(architectureOfB = 'x86_64') {
   const openFile = async ({ version, architecture }: Software) => {
     await writeFile(join(cache, 'images.tar'), `${version} for ${architecture}`);
     const file = execFileSync('tar', ['-C', cache, '-czf', '-', '--transform=s|^|var/lib/slipway/host/|', 'images.tar']);
-    return { id: 'file', read: () => Readable.from([file]) };
+    return softwareFile('file', file);
   };
   const software = { check: () => undefined, open: openFile, ...engineImages };
   return { a, b, asked, images: createHostImages({ inventory, runner, software }) };

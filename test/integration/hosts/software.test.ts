@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
 import { createHostSoftware } from '../../../activities/hosts/software.ts';
 import type { Software } from '../../../api/versions.mjs';
-import { findSoftwareFiles, nameSoftwareFile } from '../../../config/software-files.mjs';
+import { findSoftwareFiles, nameSoftwareFile, sha256File } from '../../../config/software-files.mjs';
 import { scratchOfTest } from '../../scratch.ts';
 
 const version = 'v1.37.3';
@@ -29,7 +29,7 @@ function open() {
     software: createHostSoftware({
       folder,
       findFiles: findSoftwareFiles,
-      nameFile: nameSoftwareFile,
+      digestOf: sha256File,
       programsOf: (each) => join(folder, each),
       setUp,
     }),

@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
@@ -23,7 +22,7 @@ import { scratchOfFile } from '../../scratch.ts';
 import { createHost, storedFacts } from '../../unit/domain/hosts/example-facts.ts';
 import { now, sampleCluster, sampleFacts } from '../../unit/domain/recovery/adopt-kubeadm/sample-cluster.ts';
 import { fakeRunner } from '../ssh/fake-runner.ts';
-import { noSoftware } from './support/no-software.ts';
+import { noSoftware, softwareFile } from './support/no-software.ts';
 
 const folder = scratchOfFile();
 
@@ -82,7 +81,7 @@ async function createWorld(name: string) {
     },
   });
   const cluster = { installation: store.id, name: 'lab', uid: await records.reserveUid('lab') };
-  const software = { ...noSoftware, open: async () => ({ id: 'tools', read: () => Readable.from([archive]) }) };
+  const software = { ...noSoftware, open: async () => softwareFile('tools', archive) };
   const addresses = createHostAddresses({ inventory, host: 'local', isDeleted: async () => false });
   const deps = { inventory, runner, software, records, secrets, addresses };
   return {

@@ -119,18 +119,22 @@ describe('refusals are true for each provider', () => {
     expect(followed.filter(({ problems }) => problems.length > 0)).toEqual([]);
   });
 
-  test('a manifest of another provider gets one error, with the way by a provisioner', () => {
+  test.for([
+    ['VSphere', 'provisioner'],
+    ['Proxmox', '--infrastructure proxmox'],
+    ['Hetzner', '--infrastructure hetzner'],
+  ] as const)('a manifest of the provider %s gets one error, with the way', ([provider, way]) => {
     const documents = manifestFor(
       'hosts',
-      set('Cluster', 'spec.infrastructureRef.kind', 'ProxmoxCluster'),
-      set('SSHCluster', 'kind', 'ProxmoxCluster'),
+      set('Cluster', 'spec.infrastructureRef.kind', `${provider}Cluster`),
+      set('SSHCluster', 'kind', `${provider}Cluster`),
       inConfig('format', 'ignition'),
     );
     expect(problemsIn(parseFields(documents))).toMatchObject([
       {
         path: 'spec.infrastructureRef.kind',
-        message: expect.stringContaining('provider Proxmox'),
-        expected: expect.stringContaining('provisioner'),
+        message: expect.stringContaining(`provider ${provider}`),
+        expected: expect.stringContaining(way),
       },
     ]);
   });

@@ -46,7 +46,7 @@ test('without --target-namespace, a recipe omits the namespace of its objects an
 });
 
 const NAMES =
-  'calico, cilium, cilium-without-kube-proxy, local-path, metallb, metrics-server, openstack-cinder, openstack-cloud-controller';
+  'calico, cert-manager, cilium, cilium-without-kube-proxy, hetzner-cloud-controller, hetzner-volumes, local-path, metallb, metrics-server, openstack-cinder, openstack-cloud-controller, traefik';
 
 test.for([
   [['longhorn', '--cluster', 'demo'], `Allowed choices are ${NAMES}`],

@@ -252,6 +252,8 @@ export const rows: Readonly<Record<Subject, Row>> = {
   savePools: lent,
   removePool: lent,
   saveProbes: lent,
+  makeTrialMachine: asked,
+  removeTrialMachine: asked,
   listBackups: asked,
   describeBackup: asked,
   observeBackups: asked,

@@ -41,6 +41,7 @@ const unrecorded = [
   'revokeKubeconfig',
   'rotateKeys',
   'startScheduledPatch',
+  'tryPool',
   'uncordonNode',
   'updateRuntime',
 ];

@@ -1,5 +1,7 @@
+import { hash } from 'node:crypto';
+import { Readable } from 'node:stream';
 import type { EngineImages } from '../../../../activities/hosts/engine-images.ts';
-import type { HostSoftware } from '../../../../activities/hosts/software.ts';
+import type { HostSoftware, SoftwareFile } from '../../../../activities/hosts/software.ts';
 
 const unused = (): Promise<never> => Promise.reject(new Error('not used here'));
 
@@ -11,3 +13,7 @@ export const noSoftware: HostSoftware & EngineImages = {
   checkImages: unused,
   requireImages: unused,
 };
+
+export function softwareFile(id: string, content: Buffer): SoftwareFile {
+  return { id, digest: hash('sha256', content), bytes: content.length, read: () => Readable.from([content]) };
+}

@@ -9,7 +9,7 @@ import { mapObserved } from '../../../../domain/state/observation.ts';
 import { runningSteps } from '../../../../domain/state/plan-parts.ts';
 import { settingsRestoredError } from '../../../../domain/steps/record-upgrade.ts';
 import { warnOfLeftParts } from '../../../../domain/rollout/template-parts.ts';
-import { warnOfArguments } from '../../../../domain/rollout/argument-effects.ts';
+import { warnOfArguments } from '../../../../domain/kubeadm/argument-effects.ts';
 import { warnOfIgnored } from '../../../../api/compare/compare-desired.ts';
 
 const lone = onHosts({ lone: true });

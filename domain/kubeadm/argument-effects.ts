@@ -1,6 +1,6 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { joinRegistrationOf } from '../kubeadm/node-registration.ts';
-import { staticPods } from './template-parts.ts';
+import { joinRegistrationOf } from './node-registration.ts';
+import { staticPods } from '../rollout/template-parts.ts';
 import { KUBELET_FLAGS } from '../../api/kubelet-settings.ts';
 import type { Component } from '../../api/validation/arguments.ts';
 import { findDifferences } from '../../api/compare/find-differences.ts';

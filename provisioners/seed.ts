@@ -2,16 +2,21 @@ import { createHash } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runProgram } from './virsh.ts';
+import { runProgram } from './run-program.ts';
 
-/** Returns the disk image from which cloud-init's NoCloud source reads a machine's host name and user data. */
-export async function makeSeed({ order, userData }: { readonly order: string; readonly userData: string }): Promise<Buffer> {
+/** Returns the disk image from which cloud-init's NoCloud source reads a machine's host name and user data. `more` has further files. */
+export async function makeSeed(
+  { order, userData }: { readonly order: string; readonly userData: string },
+  more: Readonly<Record<string, string>> = {},
+): Promise<Buffer> {
   // Only this user can open the folder.
-  const folder = await mkdtemp(join(tmpdir(), 'slipway-libvirt-'));
+  const folder = await mkdtemp(join(tmpdir(), 'slipway-seed-'));
   try {
     const id = createHash('sha256').update(userData).digest('hex').slice(0, 16);
     await writeFile(join(folder, 'meta-data'), JSON.stringify({ 'instance-id': id, 'local-hostname': order }), { mode: 0o600 });
-    await writeFile(join(folder, 'user-data'), userData, { mode: 0o600 });
+    for (const [name, text] of Object.entries({ 'user-data': userData, ...more })) {
+      await writeFile(join(folder, name), text, { mode: 0o600 });
+    }
     return await runProgram('xorriso', ['-as', 'mkisofs', '-quiet', '-volid', 'cidata', '-joliet', '-rock', folder]);
   } finally {
     await rm(folder, { recursive: true });

@@ -1,10 +1,10 @@
 import type { Machine } from '../state/machine.ts';
-import type { ProjectedStep } from './project-step.ts';
+import type { ProjectedStep } from '../plan/project-step.ts';
 import type { PlannedHosts } from '../state/operation.ts';
 import { ownerOf, describeOwner } from '../state/owner.ts';
 import { type ClusterState, currentOperation } from '../state/cluster-state.ts';
 import { withOperation } from '../state/update-state.ts';
-import { type Caller, type Accepted } from '../commands/command.ts';
+import { type Caller, type Accepted } from './command.ts';
 
 /** An operation gives its new Machines the hosts that its plan has named (ADR 9). */
 

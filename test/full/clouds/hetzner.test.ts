@@ -1,0 +1,86 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { describe, expect, test, type TestContext } from 'vitest';
+import { scratchOfFile } from '../../scratch.ts';
+import { askProvisioner } from '../ask-provisioner.ts';
+import { judgeHetzner } from './descriptions.ts';
+import { startHetzner } from './hetzner-api.ts';
+import type { Exchange } from './stand-in.ts';
+
+const command = join(import.meta.dirname, '../../../provisioners/slipway-hetzner.mjs');
+const description = process.env['HETZNER_API_DESCRIPTION'];
+const home = scratchOfFile();
+const exchanges: Exchange[] = [];
+
+async function prepare({ onTestFinished }: TestContext) {
+  const cloud = await startHetzner();
+  onTestFinished(() => {
+    cloud.close();
+    exchanges.push(...cloud.exchanges);
+  });
+  const env = { PATH: process.env['PATH'], HOME: home, ...cloud.env };
+  const program = askProvisioner({ command, env, parameters: { serverType: 'cx23' } });
+  const prepared = await program.ask('PrepareRequest', { endpoint: { port: 6443 } });
+  return { cloud, env, ...program, prepared, shared: prepared.shared };
+}
+
+describe.concurrent('slipway-hetzner', () => {
+  test('hcloud sees what it makes, on several pages, and nothing after it has cleaned up', async (context) => {
+    const { cloud, env, ask, prepared, shared } = await prepare(context);
+    const hcloud = async (words: string) => (await promisify(execFile)('hcloud', words.split(' '), { env })).stdout.trim();
+    const names = (kind: string) => hcloud(`${kind} list -o noheader -o columns=name`);
+    expect(await ask('PrepareRequest', { endpoint: { port: 6443 } })).toEqual({ ...prepared, endpoint: { host: '127.0.0.8' } });
+    const made = await Promise.all(['a', 'b', 'c'].map((order) => ask('CreateRequest', { order, shared, role: 'control-plane' })));
+    expect(made[0]).toMatchObject({ address: await hcloud('server ip a'), providerID: `hcloud://${made[0]?.id}` });
+    expect((await names('server')).split(/\s+/).toSorted()).toEqual(['a', 'b', 'c']);
+    expect([(await ask('ListRequest')).machines.length, (await ask('ListRequest', { pool: 'other' })).machines.length]).toEqual([3, 0]);
+    for (const kind of ['network', 'firewall', 'placement-group', 'load-balancer', 'ssh-key']) {
+      expect(await names(kind)).toBe('slipway-prod');
+    }
+    expect(await hcloud('load-balancer describe slipway-prod')).toMatch(/Path:\s+\/readyz[^]*slipway-role=control-plane/);
+    await hcloud('server delete a');
+    await Promise.all(['a', 'b', 'c'].map((order) => ask('DeleteRequest', { order })));
+    await ask('CleanUpRequest');
+    expect([await names('server'), cloud.listEverything()]).toEqual(['', []]);
+  });
+
+  test('a killed request leaves no second server, and a deletion waits for the lock', async (context) => {
+    const { cloud, ask, start, shared } = await prepare(context);
+    const kill = async (order: string): Promise<void> => {
+      const killed = start('CreateRequest', { order, shared });
+      cloud.after(1, () => killed.kill());
+      await expect(killed.answer()).rejects.toBeInstanceOf(Error);
+    };
+    await kill('kept');
+    expect(await ask('CreateRequest', { order: 'kept', shared })).toMatchObject({ address: '127.0.0.9' });
+    await kill('deleted');
+    await ask('DeleteRequest', { order: 'deleted' });
+    expect(cloud.list('servers').map(({ name }) => name)).toEqual(['kept']);
+  });
+
+  test('it waits at the rate limit, and refuses at a quota or without capacity', async (context) => {
+    const { cloud, ask, refusal, shared } = await prepare(context);
+    Object.assign(cloud.limits, { requests: -2, servers: 1, failure: 'resource_unavailable' });
+    expect(await refusal('CreateRequest', { order: 'a', shared })).toMatchObject({ reason: 'NoCapacity' });
+    await ask('CreateRequest', { order: 'a', shared });
+    expect(await refusal('CreateRequest', { order: 'b', shared })).toMatchObject({ reason: 'QuotaExceeded' });
+    expect(cloud.exchanges.map(({ status }) => status)).toContain(429);
+  });
+
+  test("it leaves another pool's server alone, and names a wrong token or location", async (context) => {
+    const { cloud, env, ask, shared } = await prepare(context);
+    await ask('CreateRequest', { order: 'a', shared, pool: 'other' });
+    await expect(ask('CreateRequest', { order: 'a', shared })).rejects.toThrow('uniqueness_error');
+    await ask('DeleteRequest', { order: 'a' });
+    expect(cloud.list('servers')).toHaveLength(1);
+    await expect(ask('PrepareRequest', { parameters: { location: 'moon' } })).rejects.toThrow('Use one of nbg1, fsn1');
+    const stranger = askProvisioner({ command, env: { ...env, HCLOUD_TOKEN: 'wrong' }, parameters: {} });
+    await expect(stranger.ask('ListRequest')).rejects.toThrow('unauthorized');
+  });
+});
+
+test.runIf(description)("all requests and answers follow Hetzner's description", async () => {
+  expect(exchanges.length).toBeGreaterThan(100);
+  expect(await judgeHetzner(description ?? '', exchanges)).toEqual([]);
+});

@@ -1,0 +1,78 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
+import { docker } from '../../e2e/harness/docker.ts';
+import type { Installation } from '../../e2e/harness/installation.ts';
+import { getNodes, isReady, kubectlFor } from '../../e2e/harness/kubectl.ts';
+import { loseInstallation } from '../../e2e/harness/lose-installation.ts';
+import { note } from '../../e2e/harness/note.ts';
+import { expectSentinels, writeSentinels } from '../../e2e/harness/sentinels.ts';
+import { containers } from '../hosts/container-cloud.ts';
+import { findCutOffPods } from '../hosts/pod-traffic.ts';
+
+type Cloud = {
+  readonly env: Readonly<Record<string, string>>;
+  readonly listEverything: () => readonly string[];
+  /** Flags of `generate cluster`. */
+  readonly flags: readonly string[];
+  readonly paidFor?: string;
+};
+
+/** Takes a generated cluster through its life in a cloud. */
+export async function liveInCloud(first: Installation, { env, listEverything, flags, paidFor = '' }: Cloud): Promise<void> {
+  const [cluster, file] = [first.clusterName('cloud'), join(first.home.root, 'cluster.yaml')];
+  async function generate(version: string, workers: number): Promise<void> {
+    const manifest = await first.succeed(['generate', 'cluster', cluster, ...flags, '--kubernetes-version', version], { env });
+    const endpoint = env['HCLOUD_ENDPOINT'] === undefined ? '' : `    - {name: HCLOUD_ENDPOINT, value: "${env['HCLOUD_ENDPOINT']}"}\n`;
+    await writeFile(
+      file,
+      manifest
+        .replace('replicas: 0', `replicas: ${workers}`)
+        .replace('    env:\n', `$&${endpoint}`)
+        .replace('    maxMachines', '    idleTimeout: 5s\n$&'),
+    );
+  }
+  async function apply(version: string, workers: number): Promise<void> {
+    await generate(version, workers);
+    await first.succeed(['apply', '-f', file, '--yes']);
+    note(`${version} with ${workers} workers`);
+  }
+
+  await generate(releaseBefore, 0);
+  await first.succeed(['host', 'import', '-f', file]);
+  note(await first.succeed(['host', 'try', `pool/${cluster}`, '--endpoint', '--yes']));
+  expect(listEverything()).toEqual([]);
+  expect(await first.run(['plan', '-f', file])).toMatchObject({ code: 1, stdout: expect.stringContaining(paidFor) });
+
+  await apply(releaseBefore, 0);
+  await apply(releaseBefore, 1);
+  const kubectl = await kubectlFor(first, cluster);
+  expect(await findCutOffPods(kubectl)).toEqual([]);
+
+  const listWorkers = async () => (await getNodes(kubectl)).filter((node) => node.metadata.name.includes('-md-0-') && isReady(node));
+  const [broken] = await listWorkers();
+  const server = (await first.succeed(['ssh', broken?.metadata.name ?? '', '--', 'cat', '/etc/hostname'])).trim();
+  await docker.getContainer(server).remove({ force: true, v: true });
+  await expect.poll(listEverything, { timeout: 20 * 60_000 }).not.toContainEqual(expect.stringContaining(server));
+  await expect.poll(listWorkers, { timeout: 5 * 60_000, interval: 3000 }).toHaveLength(1);
+  note('the worker is remediated');
+
+  await apply(newestRelease, 1);
+  const nodes = await getNodes(kubectl);
+  expect(nodes.map((node) => [isReady(node), node.status.nodeInfo.kubeletVersion])).toEqual(nodes.map(() => [true, newestRelease]));
+  await expect.poll(containers, { timeout: 60_000 }).toHaveLength(4);
+
+  await writeSentinels(kubectl);
+  await first.succeed(['backup', 'create', cluster]);
+  const before = listEverything();
+  const { installation, key } = await loseInstallation(first);
+  await installation.succeed(['recover', `cluster/${cluster}`, '--key', key, '--yes']);
+  await expectSentinels(kubectl);
+  expect([listEverything(), await findCutOffPods(kubectl)]).toEqual([before, []]);
+  note('a new installation has recovered the cluster');
+
+  await installation.succeed(['delete', 'cluster', cluster, '--yes']);
+  expect(await containers()).toEqual([]);
+  expect(JSON.stringify(installation.transcript)).not.toContain('canary');
+}
