@@ -78,7 +78,8 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
       await untilNodeReady({ workload, bootstrapper }, task);
       if (task.servingCertificate !== true) return;
       tellOfNode(`the serving certificate of Node ${machine.name}`);
-      const [serving, deadline] = [[withoutEndpoint(machine, task.allocation)], performance.now() + certificateWithinMs];
+      const serving = [{ ...withoutEndpoint(machine, task.allocation), isStarting: true } as const];
+      const deadline = performance.now() + certificateWithinMs;
       while ((await workload.approveServingRequests(access, serving, signal)).length === 0 && performance.now() < deadline) {
         await sleep(pollMs / 2, undefined, { signal });
       }

@@ -19,7 +19,8 @@ export async function approveServingRequests(
   for (const pending of oldestFirst.filter(({ status }) => (status?.conditions ?? []).length === 0)) {
     const { action, reasons } = decideServingRequest(readRequest(pending), machines);
     if (action === 'leave') continue;
-    const conditions = [{ type: 'Approved', status: 'True', reason: 'SlipwayApproved', message: reasons.join('; ') }];
+    const type = action === 'approve' ? 'Approved' : 'Denied';
+    const conditions = [{ type, status: 'True', reason: `Slipway${type}`, message: reasons.join('; ') }];
     const approval = { name: pending.metadata?.name ?? '', body: Object.assign(pending, { status: { conditions } }) };
     // Since the CertificateSigningRequest was listed, another worker may have approved it or Kubernetes may have deleted it.
     await ifThere(api.replaceCertificateSigningRequestApproval(approval), goneOrChanged);

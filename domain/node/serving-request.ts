@@ -16,6 +16,8 @@ export type ServingRequest = {
 export type ServingMachine = Pick<Machine, 'name' | 'address' | 'ssh'> & {
   /** Addresses and names that the Machine gets no certificate for, even if they are its own. */
   readonly refused?: readonly string[];
+  /** Set if Slipway has just started the kubelet with `address`. */
+  readonly isStarting?: true;
 };
 
 const servingUsages: readonly string[] = ['digital signature', 'key encipherment', 'server auth'];
@@ -27,10 +29,14 @@ const servingUsages: readonly string[] = ['digital signature', 'key encipherment
 export function decideServingRequest(
   { username, groups, usages, subject, names }: ServingRequest,
   machines: readonly ServingMachine[],
-): { readonly action: 'approve' | 'leave'; readonly reasons: readonly string[] } {
+): { readonly action: 'approve' | 'deny' | 'leave'; readonly reasons: readonly string[] } {
   const machine = machines.find(({ name }) => username === `system:node:${name}`);
   if (machine === undefined || !groups.includes('system:nodes')) {
     return { action: 'leave', reasons: [`${username} is no Machine's kubelet`] };
+  }
+  // A moved kubelet may ask with its Node's former address. Unless that is denied, it can wait 15 minutes before it asks again.
+  if (machine.isStarting === true && names.some((name) => name.startsWith('ip:')) && !names.includes(`ip:${machine.address}`)) {
+    return { action: 'deny', reasons: [`it lacks the address of Machine ${machine.name}`] };
   }
   // A cloud controller manager also gives the Node the public address at which Slipway reaches the host.
   const reached = machine.ssh === undefined ? [] : [`ip:${machine.ssh.host}`, `dns:${machine.ssh.host}`];

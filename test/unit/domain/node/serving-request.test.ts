@@ -47,3 +47,9 @@ test.for<[string, Partial<ServingRequest>]>([
 ])('does not approve a kubelet serving-certificate request (CSR) %s', ([, change]) => {
   expect(decideServingRequest({ ...own, ...change }, machines).action).toBe('leave');
 });
+
+test("while a Machine joins, denies a request for its Node's former address, so that the kubelet asks again", () => {
+  const moved = [{ name: 'w-1', address: '192.0.2.9', isStarting: true } as const];
+  const asked = [['ip:192.0.2.1'], ['ip:192.0.2.9'], ['ip:192.0.2.9', 'ip:192.0.2.2']];
+  expect(asked.map((names) => decideServingRequest({ ...own, names }, moved).action)).toEqual(['deny', 'approve', 'leave']);
+});
