@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { summarizeFacts } from '../../domain/hosts/host-facts.ts';
-import { type Host, type OrderedHost, type HostClaim } from '../../domain/hosts/host.ts';
+import { type Host, type OrderedHost, type HostClaim, type HostEntry } from '../../domain/hosts/host.ts';
 import { networkOf } from '../../domain/hosts/judge-among-others.ts';
 import { judgeHost } from '../../domain/hosts/judge-host.ts';
 import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
@@ -64,7 +64,10 @@ export async function addHost({
   // Behind a jump host, an ordered machine has an address in its cluster's own network, which a host elsewhere may have too.
   const isApart = (host: Host): boolean =>
     ordered !== undefined && (described.jumpHost ?? host.jumpHost) !== undefined && networkOf(host) !== ordered.cluster;
-  const near = (await inventory.list()).filter(({ host }) => !isApart(host));
+  // A cloud gives the address of a machine that is gone to the next one, which may be its replacement.
+  const isReplaced = (host: Host): boolean =>
+    ordered !== undefined && host.ordered !== undefined && host.name !== described.name && host.address === described.address;
+  const near = (await inventory.list()).filter(({ host }) => !isApart(host) && !isReplaced(host));
   // A router may have given this host the address that another had. The host key tells, below.
   const named = near.find(({ host }) => host.name === described.name)?.host;
   const entries = near.filter(({ host }) => named === undefined || host === named || host.address !== described.address);
@@ -121,7 +124,8 @@ export async function addHost({
       createRunOnHost(runner)(host, "removing Slipway's former key", removeLoginScript(replaced), { signal, timeoutMs: moveTimeoutMs }),
     );
   }
-  const findings = [...judgeHost({ ...known, host, ...look, others: await inventory.list() }), ...ofTunnel];
+  const others = await withoutGone(inventory, host, look.facts.nodeAddress);
+  const findings = [...judgeHost({ ...known, host, ...look, others }), ...ofTunnel];
   const usedAt = known?.host.facts?.nodeAddress;
   return {
     host: await inventory.update(host.name, (before) => ({ ...before, findings, ...defined({ facts }) })),
@@ -154,4 +158,16 @@ export async function withKey<T>(
 function toRefusal(error: unknown): { readonly refused: HostRefusal } {
   if (error instanceof NoHostKeyError) return { refused: { kind: 'unfit', what: error.message, next: [] } };
   throw error;
+}
+
+/** Lists the hosts. For a machine of a provisioner, leaves out those of its cluster that had its Node address and no longer answer. */
+async function withoutGone(inventory: Inventory, { name, ordered }: Host, nodeAddress: string | undefined): Promise<readonly HostEntry[]> {
+  const listing = (await inventory.list()).map(async (entry) => {
+    const { host } = entry;
+    const hadAddress = host.name !== name && networkOf(host) === ordered?.cluster && host.facts?.nodeAddress === nodeAddress;
+    if (ordered === undefined || !hadAddress) return [entry];
+    const asked = { host: host.address, port: host.port, timeoutMs: keyTimeoutMs, jump: await inventory.findJump(host) };
+    return (await readHostKey(asked).catch(() => undefined))?.publicLine === host.hostKey ? [entry] : [];
+  });
+  return (await Promise.all(listing)).flat();
 }

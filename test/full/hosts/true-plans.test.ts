@@ -211,17 +211,13 @@ test("an export brings back an operator's password, and neither its finished res
   );
 });
 
-test('a new Machine gets the host that its plan has named, or none', slowly, async () => {
-  const [, second = '', third = ''] = lab.hosts.map(({ name }) => name);
-  // The control plane's change comes first, which leaves the time to cordon the host.
-  const edits = { ...applied, ...issuers(usualIssuer, newIssuer), 'MachineDeployment spec.replicas': 1 };
-  const planned = await installed().run([...(await lab.write(generated, edits)), '--detach', '-o', 'wide']);
-  expect(planned).toMatchObject({ code: 0, stderr: expect.stringContaining(`on ${second}`) });
-  await installed().succeed(['host', 'cordon', second]);
-  expect(await installed().run(['watch', 'cluster', cluster])).toMatchObject({
-    code: 30,
-    stderr: expect.stringContaining(`names host ${second}`),
-  });
-  await installed().succeed(['resume', 'cluster', cluster, '--retry']);
-  expect(await installed().succeed(['host', 'list'])).toMatch(new RegExp(`${third} .*in use`));
+test('a plan names the hosts of new Machines, which get the software from a host, or else from the worker', slowly, async () => {
+  const [, second, third] = lab.hosts;
+  const rule = `ip saddr ${third?.address} tcp dport 61000-65535 drop`;
+  await onHost(`nft 'add table ip owner; add chain ip owner in { type filter hook input priority 0; }; add rule ip owner in ${rule}'`);
+  const { code, said } = await apply({ 'MachineDeployment spec.replicas': 2 });
+  expect([code, said.match(/(?<=provision on )\S+/g)]).toEqual([0, [second?.name, third?.name]]);
+  expect((await installed().succeed(['host', 'list'])).match(/in use/g)).toHaveLength(3);
+  const served = await onHost("journalctl --unit 'slipway-share-*' | grep 'Connection from'");
+  expect([second, third].map((host) => served.includes(`from ${host?.address}:`))).toEqual([true, false]);
 });

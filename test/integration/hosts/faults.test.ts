@@ -137,3 +137,13 @@ test('the error for a Machine that has no host names the Machine', async () => {
     'no host of the inventory is assigned to Machine demo-md-0-x of cluster demo.',
   );
 });
+
+test('a Machine gets the host that its plan has named, or none', async () => {
+  const { infrastructure, state } = await open();
+  const claim = (host: string) =>
+    infrastructure.addresses.claimPlaces({ cluster, names: [machine.machine], hosts: { [machine.machine]: { planned: host } } });
+  await expect(claim('two')).rejects.toThrow('names host two');
+  expect(await state()).toBe('free');
+  await claim('one');
+  expect(await state()).toBe('in use');
+});
