@@ -47,7 +47,7 @@ has_token() {
   echo "Authorization: Bearer $token" | curl --silent --fail --noproxy '*' --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --header @- --output /dev/null https://${machine.address}:${network.apiServerPort}/api
 }
 note_serving() {
-  served= token_file= token=
+  served='' token_file='' token=''
   ${isWorker ? '' : `token_file=$(find /var/lib/kubelet/pods -path '*/kube-api-access-*/token' -type f -printf '%T@ %p\\n' 2>/dev/null | sort -n | sed -nE '1s|^[^ ]* (.*)/[^/]*/token|\\1/token|p')`}
   [ -z "$token_file" ] || token=$(cat "$token_file") || true
   if count_pods; then served=pods unready_before=$((unready > 0 ? unready : 0)) surplus_before=$((surplus > 0 ? surplus : 0)); fi

@@ -125,7 +125,7 @@ describe('adding a host to the inventory', () => {
     await add(open, host, { name: 'web-1' });
     await open.inventory.claim('web-1', { cluster, machine: 'demo-md-0-x' });
     expect(await add(open, host, { name: 'web-1', address: 'localhost' })).toMatchObject({
-      refused: { kind: 'conflict', what: expect.stringContaining('in use by cluster demo') },
+      refused: { kind: 'conflict', what: expect.stringContaining('where cluster demo reaches it') },
     });
     expect(await add(open, host, { name: 'web-1', labels: { rack: '8' } })).toMatchObject({ updated: true });
     await expect(open.run((activities) => activities.removeHost({ name: 'web-1' }))).rejects.toThrow('slipway host drain web-1');

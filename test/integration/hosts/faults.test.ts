@@ -143,7 +143,7 @@ test('a Machine gets the host that its plan has named, or none', async () => {
   const claim = (host: string) =>
     infrastructure.addresses.claimPlaces({ cluster, names: [machine.machine], hosts: { [machine.machine]: { planned: host } } });
   await expect(claim('two')).rejects.toThrow('names host two');
-  expect(await state()).toBe('free');
+  expect(await state()).toMatchObject({ state: 'free' });
   await claim('one');
-  expect(await state()).toBe('in use');
+  expect(await state()).toMatchObject({ state: 'in use' });
 });

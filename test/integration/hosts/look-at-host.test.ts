@@ -26,7 +26,7 @@ test("inspecting a host as a user with sudo returns the host's facts", async () 
   expect(facts.cpus).toBe(Number(execFileSync('nproc', { encoding: 'utf8' })));
   expect(facts.hostName.name).toBe(hostname());
   expect(facts.cgroups.controllers).toContain('memory');
-  expect(Object.keys(facts.modules)).toEqual(['overlay', 'br_netfilter', 'vxlan']);
+  expect(Object.keys(facts.modules)).toEqual(['overlay', 'br_netfilter']);
   expect(facts.memoryMiB).toBeGreaterThan(100);
   expect(facts.diskMiB).toBeGreaterThan(0);
   expect(facts.system.name).not.toBe('');

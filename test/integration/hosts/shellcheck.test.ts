@@ -41,6 +41,14 @@ import { settingsScript } from '../../../domain/kubeadm/settings-script.ts';
 import { admitHostsScript, setFirewallScript } from '../../../domain/hosts/firewall-scripts.ts';
 import { keyScript } from '../../../domain/kubeadm/key-scripts.ts';
 import { KEY_NAMES } from '../../../api/rotate-keys.ts';
+import {
+  endShareScript,
+  fetchFileScript,
+  fromKeptFile,
+  hasFileScript,
+  receiveFileScript,
+  shareFileScript,
+} from '../../../domain/hosts/share-scripts.ts';
 import { beginStagingScript, receiveRuntimeScript, switchRuntimeScript } from '../../../domain/hosts/runtime-scripts.ts';
 import { installLoginScript, removeLoginScript } from '../../../domain/hosts/own-login.ts';
 
@@ -51,8 +59,18 @@ const image = { url: 'http://images.example/repo', commit: 'a'.repeat(64), timeo
 const site = { host: createHost('web-1'), address, opened: [tcp(6443), udp(8472)], used: [tcp(10_250)] };
 const [cluster, controlPlane] = [desired(), machine('cp-1')];
 
+const [kept, share] = [
+  { digest: 'ab', bytes: 1 },
+  { address: '192.0.2.1', port: 61_000 },
+];
+
 /** Examples of the scripts that take arguments, by the name of their function. */
 const rendered = {
+  endShareScript: endShareScript(share),
+  fetchFileScript: fetchFileScript(kept, share),
+  hasFileScript: hasFileScript(kept),
+  receiveFileScript: fromKeptFile(kept, receiveFileScript(kept)),
+  shareFileScript: shareFileScript(kept, share, '192.0.2.2'),
   certifyScript: certifyScript({ desired: cluster, machine: controlPlane }, [address]),
   holdAddressScript: holdAddressScript({
     virtualAddress: address,
