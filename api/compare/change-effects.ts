@@ -70,7 +70,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
     field: `metadata.annotations[${NETWORK_ADDON_ANNOTATION}]`,
     effect: 'immutable',
     show: (addon) => addon ?? 'flannel',
-    note: 'neither that annotation nor a chart or ClusterResourceSet with a network can swap the network under running Pods. Create another cluster, and move the objects with slipway backup export',
+    note: 'the network cannot be swapped under running Pods, neither by that annotation nor by an add-on that brings one. Create another cluster, and move the objects with slipway backup export',
   },
   { path: ['backupSchedule'], kind: 'BackupSchedule', field: 'spec', effect: 'record' },
   { path: ['maintenanceSchedule'], kind: 'MaintenanceSchedule', field: 'spec', effect: 'record' },

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import type { HostDialog } from '../../client/hosts/host-dialog.ts';
 import { isQuarantined } from '../../domain/hosts/host-state.ts';
 import type { HostRefusal } from '../../domain/hosts/match-host.ts';
@@ -36,7 +37,9 @@ export function tellAdded(
 ): boolean {
   const colors = colorsFor(process.stderr);
   const { name, findings = [] } = host;
-  const done = `host ${name} (${describeHostAddress(host)}) is ${updated ? 'changed' : 'added'}`;
+  const own = host.facts?.nodeAddress;
+  const ofNode = own === undefined || isIP(host.address) !== 0 ? '' : `; its Node gets the address ${own}`;
+  const done = `host ${name} (${describeHostAddress(host)}) is ${updated ? 'changed' : 'added'}${ofNode}`;
   if (!isQuarantined(host)) {
     writeSuccess(
       `${done}${whole || findings.length === 0 ? '' : `; ${counted(findings.length, 'warning')}: slipway host describe ${name}`}`,

@@ -60,11 +60,13 @@ export function* judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): 
       'Add the host with its own address in the network that the hosts share, or name that address with --node-address.',
     );
   }
-  const larger = others.filter((other) => other.host.pool === host.pool && (other.facts?.mtu ?? 0) > (facts.mtu ?? Infinity));
-  if (larger.length > 0) {
+  const unlike = others.filter(
+    (other) => other.host.pool === host.pool && facts.mtu !== undefined && (other.facts?.mtu ?? facts.mtu) !== facts.mtu,
+  );
+  if (unlike.length > 0) {
     yield warn(
       'network',
-      `its MTU is ${facts.mtu}, and that of ${nameHosts(larger.map((other) => other.host))} is ${larger[0]?.facts?.mtu}: large packets between their Pods may be lost`,
+      `its MTU is ${facts.mtu}, and that of ${nameHosts(unlike.map((other) => other.host))} is ${unlike[0]?.facts?.mtu}: large packets between their Pods may be lost`,
       'Give all hosts of a cluster the same MTU.',
     );
   }
