@@ -15,7 +15,7 @@ import { startHomeLab } from '../test/full/hosts/home-lab.ts';
 import { startInstallation, thisCheckout } from './installation.ts';
 import { describeRun, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 
-const flags = readFlags({ checkout: '', rates: 'none,none,none,40mbit', port: 19_372, 'ui-port': 19_373 });
+const flags = readFlags({ checkout: '', rates: 'none,none,40mbit', port: 19_372, 'ui-port': 19_373 });
 const name = 'bench-link';
 const tc = async (words: string): Promise<string> => (await promisify(execFile)('tc', words.split(' '))).stdout;
 

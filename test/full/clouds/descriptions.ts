@@ -64,7 +64,7 @@ function fromProxmox(own: Schema): Schema {
     maximum: maximum === undefined ? undefined : Number(maximum),
   };
   return {
-    ...(type === 'boolean' ? { enum: [0, 1, '0', '1'] } : { type, enum: values, maxLength, ...limits }),
+    ...(type === 'boolean' ? { enum: [0, 1, '0', '1'] } : { type, enum: values ?? undefined, maxLength, ...limits }),
     pattern: options ?? (typeof pattern === 'string' ? `^(${pattern.replaceAll(/\(\?(\^:|>)/g, '(?:')})$` : undefined),
     items: items === undefined ? undefined : fromProxmox(at(items)),
     required: properties.filter(([name, each]) => !name.includes('[') && !dig(each, 'optional')).map(([name]) => name),
