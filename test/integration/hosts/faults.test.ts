@@ -141,7 +141,11 @@ test('the error for a Machine that has no host names the Machine', async () => {
 test('a Machine gets the host that its plan has named, or none', async () => {
   const { infrastructure, state } = await open();
   const claim = (host: string) =>
-    infrastructure.addresses.claimPlaces({ cluster, names: [machine.machine], hosts: { [machine.machine]: { planned: host } } });
+    infrastructure.addresses.claimPlaces({
+      cluster,
+      names: [machine.machine],
+      hosts: { [machine.machine]: { requirements: {}, planned: host } },
+    });
   await expect(claim('two')).rejects.toThrow('names host two');
   expect(await state()).toMatchObject({ state: 'free' });
   await claim('one');
