@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from './run-program.ts';
 
-/** Returns the disk image from which cloud-init's NoCloud source reads a machine's host name and user data. `more` has further files. */
+/** Returns the disk image from which cloud-init's NoCloud source reads a machine's host name and user data. `more` maps file names to texts. */
 export async function makeSeed(
   { order, userData }: { readonly order: string; readonly userData: string },
   more: Readonly<Record<string, string>> = {},

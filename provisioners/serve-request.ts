@@ -27,7 +27,7 @@ export async function serveRequest(usage: string, serve: (request: ProvisionerRe
   }
 }
 
-/** Returns the value of a variable that a provisioner needs. */
+/** Returns an environment variable's trimmed value. @throws Error if it is unset or empty */
 export function requireVariable(name: string): string {
   const value = process.env[name]?.trim();
   if (value) return value;

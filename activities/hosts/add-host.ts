@@ -160,7 +160,10 @@ function toRefusal(error: unknown): { readonly refused: HostRefusal } {
   throw error;
 }
 
-/** Lists the hosts. For a machine of a provisioner, leaves out those of its cluster that had its Node address and no longer answer. */
+/**
+ * Lists the hosts with which a new host is compared. If a provisioner has made it, leaves out a host of the same cluster that had
+ * `nodeAddress` and no longer shows its host key, because the cloud has reused that address.
+ */
 async function withoutGone(inventory: Inventory, { name, ordered }: Host, nodeAddress: string | undefined): Promise<readonly HostEntry[]> {
   const listing = (await inventory.list()).map(async (entry) => {
     const { host } = entry;

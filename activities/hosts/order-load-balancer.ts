@@ -23,17 +23,11 @@ export async function orderLoadBalancer(
   { pool, replicas, machines }: Ordered & { readonly machines: readonly HostRequest[] },
 ): Promise<void> {
   const pools = await inventory.pools.list();
-  if (!pools.some(({ name }) => name === pool)) {
+  const state = pools.find(({ name }) => name === pool);
+  if (state === undefined) {
     throw new NoHostError(cluster.name, `its load balancer needs the pool ${pool}, and no pool of this name has a provisioner`);
   }
-  if (
-    isBalancedByCloud(
-      pools.find(({ name }) => name === pool),
-      cluster,
-    )
-  ) {
-    return;
-  }
+  if (isBalancedByCloud(state, cluster)) return;
   for (;;) {
     const lacking = replicas - (await listCarriers(inventory, cluster)).length;
     if (lacking <= 0) return;

@@ -30,7 +30,7 @@ type Delivery = {
 /** Returns a function that puts a software file on a host. The worker sends it to one host of a cluster, and the others fetch it from there. */
 export function createSoftwareSpreader({ inventory, runner }: HostDeps): (delivery: Delivery) => Promise<void> {
   const sendTo = createSendToHost(runner);
-  /** The latest transfer from the worker, by cluster and file. It ends with the host that has got the file. */
+  /** The latest transfer from the worker, by cluster and file. Resolves to the receiving host, or to undefined if it fails. */
   const sent = new Map<string, Promise<Host | undefined>>();
 
   const succeeds = (host: Host, script: string, options: RunOptions): Promise<boolean> =>
@@ -71,7 +71,6 @@ export function createSoftwareSpreader({ inventory, runner }: HostDeps): (delive
 
   return async (delivery) => {
     const { cluster, host, file, what, onProgress, signal } = delivery;
-    const send = (): Promise<void> => sendTo(host, what, receiveFileScript(file), { signal, input: file.read() });
     if (await succeeds(host, hasFileScript(file), { signal, timeoutMs: answerTimeoutMs })) return;
     const key = `${cluster.uid} ${file.digest}`;
     let awaited = sent.get(key);
@@ -80,7 +79,7 @@ export function createSoftwareSpreader({ inventory, runner }: HostDeps): (delive
     while (source === undefined && sent.get(key) !== awaited) source = await (awaited = sent.get(key));
     if (source !== undefined && source.name !== host.name && (await fetchFrom(source, delivery))) return;
     if (source !== undefined) onProgress(`its software from the worker, because host ${source.name} could not pass it on`);
-    const sending = send();
+    const sending = sendTo(host, what, receiveFileScript(file), { signal, input: file.read() });
     sent.set(
       key,
       sending.then(

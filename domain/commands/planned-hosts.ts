@@ -22,7 +22,7 @@ export function listPlannedHosts(steps: readonly ProjectedStep[]): PlannedHosts 
   return known.length === 0 ? undefined : Object.fromEntries(known);
 }
 
-/** Returns the planned host of each of these Machines by its name, and the state whose operations have only the other hosts left. */
+/** Gives each Machine the next of its operation's planned hosts. Returns them by Machine name, and the state without them. */
 export function takePlannedHosts(state: ClusterState, machines: readonly NewMachine[]) {
   const hosts = new Map<string, string>();
   let left = state;

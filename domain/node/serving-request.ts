@@ -16,7 +16,7 @@ export type ServingRequest = {
 export type ServingMachine = Pick<Machine, 'name' | 'address' | 'ssh'> & {
   /** Addresses and names that the Machine gets no certificate for, even if they are its own. */
   readonly refused?: readonly string[];
-  /** Set if Slipway has just started the kubelet with `address`. */
+  /** Set while the Machine joins. A request that lacks `address` is then outdated, and is denied. */
   readonly isStarting?: true;
 };
 

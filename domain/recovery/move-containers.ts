@@ -49,7 +49,10 @@ export function listConfigMaps({ containers = [], initContainers = [], volumes =
   return [...read, ...volumes.map(({ configMap }) => configMap)].flatMap((each) => each?.name ?? []);
 }
 
-/** Returns the entries of a ConfigMap that change: the API server's URL wherever it stands, and its host and port under keys that say so. */
+/**
+ * Replaces `from` by `to` in a ConfigMap's data, and returns only the changed entries. Replaces the URL in any value, and a bare host or
+ * port only under keys such as KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT.
+ */
 export function moveEntries(data: Readonly<Record<string, string>>, from: HostAndPort, to: HostAndPort): Readonly<Record<string, string>> {
   const entries = Object.entries(data);
   const isHost = ([key, value]: readonly [string, string]): boolean => value === from.host && /(service|server|k8s|kube).?host$/i.test(key);
@@ -59,5 +62,5 @@ export function moveEntries(data: Readonly<Record<string, string>>, from: HostAn
     const isPort = value === String(from.port) && entries.some((other) => isHost(other) && other[0].slice(0, -4) === key.slice(0, -4));
     return isPort ? String(to.port) : value.replace(url, `https://${describeAddress(to)}`);
   };
-  return Object.fromEntries(entries.flatMap((entry) => (move(entry) === entry[1] ? [] : [[entry[0], move(entry)]])));
+  return Object.fromEntries(entries.map((entry) => [entry[0], move(entry)] as const).filter(([key, value]) => value !== data[key]));
 }

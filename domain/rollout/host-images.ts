@@ -18,7 +18,10 @@ const hasBegun = ({ machine, kind }: ImageUpdate): boolean =>
 const rank = (update: ImageUpdate): number =>
   (update.machine.role === 'worker' ? 0 : 2) + (hasBegun(update) ? 0 : update.machine.runsSlipway ? 4 : 1);
 
-/** Returns all outstanding updates of hosts in their order: workers first, and among them those whose update has begun. Slipway's own host is the last. */
+/**
+ * Returns all outstanding updates of hosts: workers before control planes, and in each role those that have begun first. Slipway's own
+ * host comes last unless its update has begun.
+ */
 export function listImageUpdates({ desired, machines }: ClusterState): readonly ImageUpdate[] {
   const runtime = describeRuntime(desired.runtime);
   return machines

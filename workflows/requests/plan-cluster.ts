@@ -107,9 +107,9 @@ async function withHosts(
 }
 
 function warnOfChange(before: ClusterState, after: ClusterState): readonly string[] {
+  if (!isInitialized(before)) return warnOfContinuedCancels(before, after);
   const ofSettings = [warnOfArguments, warnOfLeftParts, warnOfIgnored].flatMap((warn) => warn(before.desired, after.desired));
-  const ofRunning = isInitialized(before) ? [...warnOfMove(before, after.desired), ...ofSettings] : [];
-  return [...warnOfContinuedCancels(before, after), ...ofRunning];
+  return [...warnOfContinuedCancels(before, after), ...warnOfMove(before, after.desired), ...ofSettings];
 }
 
 const nothing = { changes: [], steps: [], waiting: [] } as const;
