@@ -3,7 +3,7 @@ import { defined } from '../../api/defined.ts';
 import { unexpectedClaims } from '../../domain/state/machine-data.ts';
 import { type OrphanedClaim, findOrphaned } from '../../domain/data/orphaned-claim.ts';
 import type { DrainRule } from '../../api/drain-rule.ts';
-import { decideRelease } from '../../domain/drain/decide-release.ts';
+import { decideRelease, isEnding } from '../../domain/drain/decide-release.ts';
 import { decideVolumeDetach } from '../../domain/drain/decide-volume-detach.ts';
 import { judgeNode, type NodeReachability } from '../../domain/drain/node-reachability.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -16,21 +16,24 @@ import { activityStartedAt, cancellationSignal, reportProgress } from '../runtim
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import type { HostFate } from '../../domain/steps/host-fate.ts';
+import type { DrainInput } from '../../domain/steps/machine-inputs.ts';
 import { onHostQueue } from '../runtime/placement.ts';
 
 const pollMs = 1000;
+
+type DrainTask = MachineTask & Pick<DrainInput, 'isGone'>;
 
 /** Activities that remove a Machine or a whole cluster. Each succeeds if its target is already gone. */
 export function createRemovalActivities({ maintenance, workload, provider, bootstrapper, runner, now }: Services) {
   const readSharedData = shareReads(workload);
 
-  const lookAtNode = async (task: MachineTask, signal: AbortSignal): Promise<NodeReachability> => {
+  const lookAtNode = async (task: DrainTask, signal: AbortSignal): Promise<NodeReachability> => {
     const { name } = task.machine;
     const node = (await workload.listNodes(apiAccess(task), signal)).find((found) => found.name === name);
-    // Only a Node whose kubelet has stopped reporting needs a check of whether its container or host still runs.
-    if (node?.ready !== 'Unknown') return 'answers';
+    // Asks the provider only if there is a doubt, because that can take a login to each host.
+    if (node?.ready !== 'Unknown' && task.isGone !== true) return 'answers';
     const machine = (await provider.machines.list(task.cluster, signal)).find((found) => found.machine === name);
-    return judgeNode({ node, machine: machine?.state ?? 'absent', now: now() });
+    return judgeNode({ ...defined({ node }), machine: machine?.state ?? 'absent', now: now() });
   };
 
   return onHostQueue({
@@ -45,7 +48,7 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
 
     /** @throws DrainImpossibleError if a retry would not help */
     async drainNode(
-      task: MachineTask & { readonly drainTimeoutMs?: number; readonly drainRules?: readonly DrainRule[] },
+      task: DrainTask & { readonly drainTimeoutMs?: number; readonly drainRules?: readonly DrainRule[] },
     ): Promise<DrainResult> {
       const signal = cancellationSignal();
       const access = apiAccess(task);
@@ -64,7 +67,7 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
     },
 
     async waitForVolumesDetached(
-      task: MachineTask & { readonly volumeDetachTimeoutMs?: number },
+      task: DrainTask & { readonly volumeDetachTimeoutMs?: number },
     ): Promise<{ readonly outcome?: 'timeout' | 'unreachable'; readonly left: readonly string[] }> {
       const signal = cancellationSignal();
       const access = apiAccess(task);
@@ -91,8 +94,8 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
     },
 
     /**
-     * Marks the Node of a powered-off Machine as out of service. Then waits a limited time for Kubernetes to delete its Pods and detach its
-     * volumes, and returns those that remain.
+     * Marks the Node of a powered-off Machine as out of service, and deletes its terminating Pods. Then waits a limited time for
+     * Kubernetes to detach their volumes, and returns the Pods and volumes that remain.
      */
     async markOutOfService(task: MachineTask): Promise<{ readonly left: readonly string[] }> {
       const signal = cancellationSignal();
@@ -108,6 +111,8 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
         if (decision.action === 'done') return { left: [] };
         if (decision.action === 'giveUp') return { left: decision.left };
         reportProgress({ phase: 'out of service', waitingFor: decision.waitingFor.slice(0, 3).join(', ') });
+        // Kubernetes would delete them too, but only every 20 s, and only once the Node is not Ready.
+        for (const pod of pods.filter(isEnding)) await maintenance.deletePod(access, pod, 0, signal);
         await sleep(pollMs, undefined, { signal });
       }
     },

@@ -20,7 +20,7 @@ export function decideRelease(facts: {
   readonly elapsedMs: number;
 }): WaitDecision {
   const { pods, attached, elapsedMs } = facts;
-  const ending = pods.filter((pod) => pod.deletingSince !== undefined && !pod.mirror);
+  const ending = pods.filter(isEnding);
   const claimsOfLeftPods = pods.filter((pod) => !ending.includes(pod)).flatMap(({ claims = [] }) => claims);
   const volumes = decideVolumeDetach({ attached, claimsOfLeftPods, reachable: true, elapsedMs });
   const left = [
@@ -29,4 +29,8 @@ export function decideRelease(facts: {
   ];
   if (left.length === 0) return { action: 'done' };
   return elapsedMs >= releaseTimeoutMs ? { action: 'giveUp', left } : { action: 'wait', waitingFor: left };
+}
+
+export function isEnding({ deletingSince, mirror }: DrainPod): boolean {
+  return deletingSince !== undefined && !mirror;
 }

@@ -7,6 +7,7 @@ import { deletionPolicy } from '../state/deletion-policy.ts';
 import { type Machine, isStaying, joinedControlPlanes } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import { isReused } from '../state/recovery.ts';
+import { remediationOf } from '../state/remediation.ts';
 import type { Step } from '../state/step.ts';
 import { areAddonsBehind } from '../rollout/rollout-turn.ts';
 
@@ -42,13 +43,16 @@ export type DrainInput = MachineInput & {
   readonly limits: DeletionPolicy;
   /** The MachineDrainRules that select the Machine. Undefined: the manifest has none. */
   readonly drainRules?: readonly DrainRule[];
+  /** True if the Machine's container or host no longer exists. Its Node stays Ready for 50 s after that. */
+  readonly isGone?: true;
 };
 
 export function drainInput(state: ClusterState, planned: PlannedStep): DrainInput | undefined {
   const machine = machineOfStep(state, planned);
   if (machine === undefined) return undefined;
   const drainRules = state.desired.drainRules && drainRulesOf(state, machine);
-  return { machine: machine.name, limits: deletionPolicy(state, machine), ...defined({ drainRules }) };
+  const isGone = remediationOf(state, machine.name)?.signal === 'MachineGone' || undefined;
+  return { machine: machine.name, limits: deletionPolicy(state, machine), ...defined({ drainRules, isGone }) };
 }
 
 /**

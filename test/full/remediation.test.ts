@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { probeImage } from '../../api/versions.mjs';
 import { docker } from '../e2e/harness/docker.ts';
 import { expectSound } from '../e2e/harness/expect-sound.ts';
 import { moveEtcdLeader } from '../e2e/harness/inside-machine.ts';
@@ -101,6 +102,8 @@ test('in a cluster of 3 control planes and 2 workers, each failed machine gets t
   await until('the endpoint to answer', async () => ((await kubectl('get', 'nodes')).includes('NotReady') ? undefined : true));
   expect(await remediations()).toHaveLength(before);
 
+  // The drain must not wait for this Pod, which no kubelet ends.
+  await kubectl('run', 'left', `--image=${probeImage}`, `--overrides=${JSON.stringify({ spec: { nodeName: other } })}`);
   await docker.getContainer(other).remove({ force: true, v: true });
   const replaced = await ended(other, 2);
   expect(replaced).toMatchObject({ signal: 'MachineGone', phase: 'Replaced', tried: [{ rung: 'reprovision' }] });

@@ -105,3 +105,18 @@ test('a plan warns of a budget that never allows an eviction, but only if it dra
   expect(await world.read(state.identity.uid)).toMatchObject({ faults: [fault] });
   expect(await replace(guarded)).toBeUndefined();
 });
+
+test('a Machine that is gone is removed with its Pods while its Node is still Ready', async () => {
+  // The simulated time stands almost still unless the test advances it.
+  await using world = await startSimulation(0.001);
+  const name = 'sim-gone';
+  const ticking = setInterval(() => void world.call('control/advance', { milliseconds: 5000 }), 50);
+  const state = await world.create(simulatedDesired(name, 1, 1)).finally(() => clearInterval(ticking));
+  const [{ uid: cluster }, [machine = '']] = [state.identity, namesOf(state, 'worker')];
+  await applyObjects(world, cluster, pod('web', machine));
+  await world.call('deleteMachine', { cluster, machine, uid: state.machines.find((each) => each.name === machine)?.uid ?? '' });
+  await world.lookUntil(name, (later) => !namesOf(later, 'worker').includes(machine));
+  expect(await world.client.send('listPods', { cluster, node: machine }, unlessItHangs())).not.toContainEqual(
+    expect.objectContaining({ name: 'web' }),
+  );
+});

@@ -105,7 +105,7 @@ async function hasRecovered(input: StepInput<'RemoveMachine'>, run: StepRun): Pr
  * @returns true if no Pods or volumes are left on the Node
  */
 export async function emptyNode(input: OnDrainedMachine, run: StepRun<DrainPhase>): Promise<boolean> {
-  const task = machineTask(input);
+  const task = { ...machineTask(input), ...defined({ isGone: input.isGone }) };
   const { exists } = await run.phase('cordon', ({ quick }) => quick.cordonNode(task));
   if (!exists) return true;
   const drained = await waitAndReport(run, { phase: 'drain', input }, ({ draining }, drainTimeoutMs) =>

@@ -78,6 +78,7 @@ describe("whether a drain can rely on a Node's kubelet to terminate Pods", () =>
     ['is not yet lost after one minute without a report, so PodDisruptionBudgets still apply', 'Unknown', 'running', 1, 'silent'],
     ['counts as lost after five minutes without a report', 'Unknown', 'running', 5, 'lost'],
     ['counts as lost at once if its Machine is switched off', 'Unknown', 'stopped', 0, 'lost'],
+    ['is not waited for if its Machine is gone, although it is still Ready', 'True', 'absent', 60, 'silent'],
     ['counts as lost at once if its Machine is gone', 'Unknown', 'absent', 0, 'lost'],
   ] as const)('in a drain, the Node %s', (_name, ready, machine, after, reachability) => {
     expect(judgeNode({ node: { ready, readySince: since }, machine, now: since + after * minutes })).toBe(reachability);
