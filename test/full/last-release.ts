@@ -1,22 +1,25 @@
 import { execFile } from 'node:child_process';
+import { mkdir, readdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { releaseBefore } from '../../api/kubernetes-releases.mjs';
+import { hasServer } from '../../cli/local/temporal-programs.ts';
+import { cacheDir } from '../../config/tool-paths.mjs';
 import { findFreePorts } from '../e2e/harness/free-ports.ts';
 import type { Installation } from '../e2e/harness/installation.ts';
 
 const run = promisify(execFile);
 const thisCheckout = join(import.meta.dirname, '../..');
 
-/** Replaces the Machine image and the software for hosts of the older Kubernetes version with those of a checkout. */
-const setUp = (checkout: string) =>
-  run(process.execPath, [join(checkout, 'setup/main.mjs'), '--only', 'image', '--only', 'hosts', '--kubernetes-version', releaseBefore]);
-
-/** Installs a release, by default 0.3.0, from this repository's history, sets it up, and starts it in the installation. */
-export async function startLastRelease({ home, succeed, up }: Installation, commit = 'deb28ec8') {
+/**
+ * Installs a release from this repository's history, sets it up, and starts it in the installation.
+ * @param setUpFlags with `--only image`, no other test may use Docker meanwhile, because the engine has one image for each version
+ */
+export async function startRelease({ home, env, succeed, up }: Installation, commit: string, setUpFlags: readonly string[]) {
   const folder = join(home.root, 'release');
   const script = 'mkdir "$0" && git archive "$1" | tar -x -C "$0" && cd "$0" && npm ci --prefer-offline --no-audit';
   await run('sh', ['-c', script, folder, commit], { cwd: thisCheckout });
+  env['SLIPWAY_CACHE'] = await linkCache(join(home.root, 'cache'));
+  const setUp = (checkout: string) => run(process.execPath, [join(checkout, 'setup/main.mjs'), ...setUpFlags], { env });
   await setUp(folder);
   const released = (args: readonly string[]) => succeed(args, { command: join(folder, 'cli/bin.mjs') });
   const [port, uiPort] = await findFreePorts(2);
@@ -28,6 +31,15 @@ export async function startLastRelease({ home, succeed, up }: Installation, comm
       await released(['down']);
       await setUp(thisCheckout);
       await up();
+      if (hasServer()) await succeed(['up', '--close']);
     },
   };
+}
+
+/** Makes a cache that has the programs of the usual one, but software files of its own, because each release replaces them. */
+async function linkCache(folder: string): Promise<string> {
+  await mkdir(folder);
+  const shared = (await readdir(cacheDir())).filter((name) => !['software', 'setup.lock'].includes(name) && !name.startsWith('.'));
+  await Promise.all(shared.map((name) => symlink(join(cacheDir(), name), join(folder, name))));
+  return folder;
 }

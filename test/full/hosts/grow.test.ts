@@ -10,7 +10,7 @@ import { getMachines } from '../../e2e/harness/views.ts';
 import { applyObjects, makeLocalVolume, readerOf, untilPodRuns } from '../../e2e/harness/workload.ts';
 import { writeSequence } from '../../e2e/harness/write-sequence.ts';
 import { apiServerArgument, heldByControlPlanes, kubeadmSpec, startHomeLab, type Edits } from './home-lab.ts';
-import { startLastRelease } from '../last-release.ts';
+import { startRelease } from '../last-release.ts';
 import { findCutOffPods } from './pod-traffic.ts';
 
 const installed = useInstallation('grow', {}, { isUp: false });
@@ -26,7 +26,7 @@ test(
     onTestFinished(lab[Symbol.asyncDispose]);
     const address = lab.freeAddress(200);
 
-    const { released, upgrade } = await startLastRelease(installation, 'd916cd7a');
+    const { released, upgrade } = await startRelease(installation, 'd916cd7a', ['--only', 'hosts', '--kubernetes-version', releaseBefore]);
     await released(lab.importHosts);
     const generated = await released(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--kubernetes-version', releaseBefore]);
     await released(await lab.write(generated));
