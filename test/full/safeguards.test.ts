@@ -32,7 +32,7 @@ let admin: Kubectl;
  * @returns the folder with the program `kube-bench` and its benchmarks in `cfg/`
  */
 async function buildKubeBench(): Promise<string> {
-  const [name, module, version] = ['kube-bench', 'github.com/aquasecurity/kube-bench', 'v0.14.0'];
+  const [name, module, version] = ['kube-bench', 'github.com/aquasecurity/kube-bench', 'v0.16.0'];
   const platform = platformOf('linux');
   const folder = partDir({ part: name, version, platform });
   if (existsSync(folder)) return folder;
@@ -162,7 +162,7 @@ describe('a new cluster', () => {
       [shared, 'node'],
     ] as const) {
       await promisify(execFile)('docker', ['cp', folder, `${machine}:/opt/kube-bench`]);
-      const run = `cd /opt/kube-bench && KUBECONFIG=/etc/kubernetes/admin.conf ./kube-bench run -D cfg --benchmark cis-1.11 --json --targets`;
+      const run = `cd /opt/kube-bench && KUBECONFIG=/etc/kubernetes/admin.conf ./kube-bench run -D cfg --benchmark cis-1.12 --json --targets`;
       const { Controls } = report.parse(JSON.parse(await readInside(machine, `${run} ${targets}`)));
       const results = Controls.flatMap(({ tests }) => tests.flatMap((group) => group.results));
       const having = (wanted: string) => results.filter(({ status }) => status === wanted).map(({ test_number: number }) => number);
