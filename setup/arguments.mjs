@@ -32,7 +32,8 @@ const usual = /** @type {const} */ (['packages', 'tools', 'server', 'docker', 'i
  * @property {boolean} help
  * @property {boolean} check
  * @property {ReadonlySet<Scope>} only what to install or check
- * @property {boolean} forDemo true if a Machine image without node-problem-detector is enough
+ * @property {boolean} forDemo
+ * @property {boolean} isLean true if Machines need neither node-problem-detector nor crictl, as in the demo and `npm test`
  * @property {string} kubernetesVersion
  * @property {readonly string[]} otherVersions further Kubernetes versions whose Machine images or tools are needed
  * @property {readonly import('../api/versions.mjs').Software[]} software the software files for hosts that are needed
@@ -50,8 +51,9 @@ usage: ${withFlags} [flags]
   --arch ARCH                   the hosts' architecture, amd64 or arm64 (default: this host's); may be given twice
   --for-demo                    only what the demo needs: no software for hosts, no node-problem-detector or crictl,
                                 and Temporal's server only with --only server, and if it can be downloaded
-  --for-tests                   also what Slipway's own tests need: PostgreSQL, ShellCheck, and machines of ${releaseBefore} to upgrade;
-                                with SLIPWAY_TEST_FULL=1 machines of every minor version, and a browser for the Web UI
+  --for-tests                   only what npm test needs: that of the demo, PostgreSQL, ShellCheck, machines of ${releaseBefore} to upgrade,
+                                and software for its own hosts; with SLIPWAY_TEST_FULL=1 complete machines of every minor version,
+                                and a browser for the Web UI
   -h, --help
 
 Builds are kept in SLIPWAY_CACHE (default ~/.cache/slipway), state in SLIPWAY_HOME (default ~/.slipway).
@@ -100,7 +102,8 @@ export function parseSetupArguments(argv, env = process.env) {
     const named = [...values['kubernetes-version'], ...values.runtime];
     const forHosts = only.has('hosts') && !forDemo ? [...new Set(named.length > 0 ? named : [kubernetesVersion])] : [];
     const software = forHosts.flatMap((version) => archs.map((architecture) => ({ version, architecture })));
-    return { help: values.help, check: values.check, only, forDemo, kubernetesVersion, otherVersions, software };
+    const isLean = forDemo || (forTests && !isFull);
+    return { help: values.help, check: values.check, only, forDemo, isLean, kubernetesVersion, otherVersions, software };
   } catch (error) {
     throw new SetupProblem({
       code: exitCodes.usage,

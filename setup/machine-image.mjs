@@ -18,8 +18,9 @@ import { findProgram } from './part-sources.mjs';
 const sources = fileURLToPath(new URL('../node-image', import.meta.url));
 
 const problemDetector = 'node-problem-detector';
-/** Names of the parts that the demo's image leaves out, because the demo does not run them. */
-export const notForDemo = [problemDetector, 'crictl'];
+
+/** Leaves out the parts that neither the demo nor `npm test` runs. @param {readonly Part[]} parts */
+export const leanParts = (parts) => parts.filter(({ name }) => name !== problemDetector && name !== 'crictl');
 
 /** Programs for a Machine's /usr/bin, by the part that provides them. */
 const programsOfParts = {

@@ -53,6 +53,7 @@ async function main(argv) {
     ...wanted.software.map(({ version, architecture }) => ({
       only: new Set(/** @type {const} */ ([])),
       forDemo: false,
+      isLean: wanted.isLean,
       ...(version.startsWith('v') ? { kubernetesVersion: version } : { kubernetesVersion: wanted.kubernetesVersion, runtime: version }),
       hostsArch: architecture,
     })),

@@ -21,8 +21,12 @@ import { writeTar } from './tar-files.mjs';
  * @property {import('../api/versions.mjs').KubernetesRelease} release
  * @property {string} arch
  * @property {readonly import('./parts.mjs').Part[]} parts
+ * @property {string} folder
  * @property {string | undefined} [runtime] such as runc-v1.5.3, for a file with only that part of the runtime
  */
+
+/** The software for the hosts of `npm test` lies apart, so that no worker installs it on a user's hosts. */
+export const leanSoftwareDir = () => `${softwareDir()}-for-tests`;
 
 /** @param {Wanted} wanted */
 const softwareOf = ({ release, arch, runtime }) => ({ version: runtime ?? release.kubernetes, architecture: arch });
@@ -79,7 +83,7 @@ async function describeContent({ release, arch, parts, runtime }) {
  * @param {Wanted} wanted
  */
 export async function findCurrentFile(wanted) {
-  const [path] = findSoftwareFiles(softwareOf(wanted), softwareDir());
+  const [path] = findSoftwareFiles(softwareOf(wanted), wanted.folder);
   if (path === undefined) return undefined;
   const firstChunk = pipeline(createReadStream(path), createGunzip(), () => undefined).take(1);
   const start = Buffer.concat(await firstChunk.toArray().catch(() => []));
@@ -91,7 +95,7 @@ export async function findCurrentFile(wanted) {
  * @param {Wanted & {log: string, detail: (text: string) => void}} task
  */
 export async function writeSoftwareFile({ log, detail, ...wanted }) {
-  const { release, arch, parts } = wanted;
+  const { release, arch, parts, folder } = wanted;
   const programs = parts.flatMap((part) => {
     const place = places[part.name];
     if (place === undefined) return [];
@@ -125,10 +129,10 @@ export async function writeSoftwareFile({ log, detail, ...wanted }) {
       { name: `opt/slipway/sbom${suffix}.cdx.json`, content: sbom },
       ...entries,
     ]);
-    const path = join(softwareDir(), await nameSoftwareFile(software, file));
-    await mkdir(softwareDir(), { recursive: true });
+    const path = join(folder, await nameSoftwareFile(software, file));
+    await mkdir(folder, { recursive: true });
     await rename(file, path);
-    for (const older of findSoftwareFiles(software, softwareDir())) if (older !== path) await rm(older);
+    for (const older of findSoftwareFiles(software, folder)) if (older !== path) await rm(older);
   } finally {
     await rm(work, { recursive: true, force: true });
   }

@@ -3,7 +3,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { availableParallelism, loadavg, homedir } from 'node:os';
 import { join } from 'node:path';
-import { cacheDir, platformOf, softwareDir } from '../config/tool-paths.mjs';
+import { cacheDir, platformOf } from '../config/tool-paths.mjs';
 import { releaseOf, versions } from '../api/versions.mjs';
 import { browserFacts, requireInstallable } from './browser.mjs';
 import { decideEngine, engineFacts, provideEngine } from './docker-engine.mjs';
@@ -136,7 +136,7 @@ function softwareStep(wanted) {
   return step({
     name: 'software',
     after: wanted.parts.map(stepName),
-    title: `software for hosts, ${wanted.runtime ?? wanted.release.kubernetes} on ${wanted.arch}, in ${softwareDir()}`,
+    title: `software for hosts, ${wanted.runtime ?? wanted.release.kubernetes} on ${wanted.arch}, in ${wanted.folder}`,
     run: (log, detail) => writeSoftwareFile({ ...wanted, log, detail }),
   });
 }

@@ -6,18 +6,18 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { hostParts, machineParts, softwareParts } from './parts.mjs';
-import { platformOf } from '../config/tool-paths.mjs';
+import { platformOf, softwareDir } from '../config/tool-paths.mjs';
 import { haproxyImage, nodeImage, releaseOf } from '../api/versions.mjs';
 import { findBrowser } from './browser.mjs';
 import { contentHash } from './content-hash.mjs';
 import { engineState, imageContent } from './docker-cli.mjs';
 import { loadBalancerContent } from './load-balancer-image.mjs';
-import { machineContent, notForDemo } from './machine-image.mjs';
+import { leanParts, machineContent } from './machine-image.mjs';
 import { packagesPresent } from './npm-packages.mjs';
 import { runtimeParts } from './part-runtime.mjs';
 import { isPresent } from './part-sources.mjs';
 import { findPostgresql } from './postgresql.mjs';
-import { findCurrentFile } from './software-file.mjs';
+import { findCurrentFile, leanSoftwareDir } from './software-file.mjs';
 import { foldersOnPath, isProgram } from './run-command.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
@@ -42,14 +42,14 @@ export const checkout = fileURLToPath(new URL('..', import.meta.url)).replace(/\
 
 /**
  * What `survey` checks. With `hostsArch`, it also checks the software file for hosts of that architecture: Kubernetes', or that of `runtime`.
- * @typedef {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'forDemo' | 'kubernetesVersion'> & {hostsArch?: string, runtime?: string}} Target
+ * @typedef {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'forDemo' | 'isLean' | 'kubernetesVersion'> & {hostsArch?: string, runtime?: string}} Target
  */
 
 /**
  * @param {Target} wanted
  * @returns {Promise<Survey>}
  */
-export async function survey({ only, forDemo, kubernetesVersion, hostsArch, runtime }) {
+export async function survey({ only, forDemo, isLean, kubernetesVersion, hostsArch, runtime }) {
   const release = releaseOf(kubernetesVersion);
   const engineNeeded = only.has('docker') || only.has('image');
   const [packages, engine] = await Promise.all([
@@ -77,8 +77,8 @@ export async function survey({ only, forDemo, kubernetesVersion, hostsArch, runt
   const arch = ready ? engine.arch : (platformOf().split('-')[1] ?? 'amd64');
   const images = only.has('image');
   const allParts = images ? machineParts({ release, arch, ...(await ownParts()) }) : [];
-  const parts = allParts.filter(({ name }) => !forDemo || !notForDemo.includes(name));
-  // The demo takes the complete image too.
+  const parts = isLean ? leanParts(allParts) : allParts;
+  // A complete image serves as a lean one too.
   const machineContents = () => [allParts, parts].map((each) => machineContent({ release, arch, parts: each }));
   const [machineImage, loadBalancerImage] = images
     ? await Promise.all([
@@ -86,7 +86,7 @@ export async function survey({ only, forDemo, kubernetesVersion, hostsArch, runt
         ready ? isCurrent(haproxyImage, [loadBalancerContent()]) : Promise.resolve(false),
       ])
     : [true, true];
-  const software = hostsArch === undefined ? undefined : await surveySoftware(release, hostsArch, runtime);
+  const software = hostsArch === undefined ? undefined : await surveySoftware({ release, arch: hostsArch, runtime }, isLean);
   const described = describeParts([...(machineImage ? [] : parts), ...(software?.missing?.parts ?? [])]);
   return {
     packages,
@@ -117,13 +117,17 @@ export async function survey({ only, forDemo, kubernetesVersion, hostsArch, runt
 }
 
 /**
- * @param {import('../api/versions.mjs').KubernetesRelease} release
- * @param {string} arch
- * @param {string | undefined} runtime
+ * @param {Omit<import('./software-file.mjs').Wanted, 'parts' | 'folder'>} software
+ * @param {boolean} isLean
  */
-async function surveySoftware(release, arch, runtime) {
+async function surveySoftware({ release, arch, runtime }, isLean) {
   const parts = runtime === undefined ? softwareParts({ release, arch, ...(await ownParts()) }) : runtimeParts(runtime, `linux-${arch}`);
-  const wanted = { release, arch, parts, runtime };
+  const wanted = {
+    release,
+    arch,
+    runtime,
+    ...(isLean ? { parts: leanParts(parts), folder: leanSoftwareDir() } : { parts, folder: softwareDir() }),
+  };
   const path = await findCurrentFile(wanted);
   const line = { name: 'software for hosts', present: path !== undefined, detail: path ?? `${runtime ?? release.kubernetes}, ${arch}` };
   return { line, missing: path === undefined ? wanted : undefined };

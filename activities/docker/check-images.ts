@@ -88,7 +88,7 @@ export async function checkLoadBalancerImage(docker: Dockerode, image: string): 
 function refuseDemoImage({ Config }: Dockerode.ImageInspectInfo, version: string): void {
   if (Config.Labels?.[demoImageLabel] === undefined) return;
   throw new VersionNotAvailableError(
-    `Kubernetes ${version}: its Machine image was built for the demo, without node-problem-detector, which the RemediationPolicy asks for. Nothing was started. ` +
+    `Kubernetes ${version}: its Machine image was built for the demo or the tests, without node-problem-detector, which the RemediationPolicy asks for. Nothing was started. ` +
       `Run: slipway setup --kubernetes-version ${version}`,
   );
 }

@@ -2,14 +2,16 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
+import { leanSoftwareDir } from '../../setup/software-file.mjs';
 import { startTestHosts, type TestHosts } from '../full/hosts/test-hosts.ts';
 import { isFull } from '../how-many.ts';
 import { getNodes, isReady, kubectlFor } from './harness/kubectl.ts';
+import { useOwnSoftware } from './harness/own-software.ts';
 import { untilTrue } from './harness/until.ts';
 import { useInstallation } from './harness/use-installation.ts';
 import { getMachines } from './harness/views.ts';
 
-const installed = useInstallation('hosts', { DOCKER_HOST: 'unix:///nonexistent/docker.sock' });
+const installed = useInstallation('hosts', {}, { isUp: false });
 let lent: TestHosts;
 beforeAll(async () => void (lent = await startTestHosts({ count: 2, label: 'e2e' })));
 afterAll(() => lent.remove());
@@ -24,6 +26,8 @@ const clusters = [['first', 1], ...(isFull ? [['next', 0] as const] : [])] as co
 
 test('SSH hosts become a cluster by a worker without Docker, and are free again after it is deleted', async () => {
   const installation = installed();
+  if (!isFull) await useOwnSoftware(installation, leanSoftwareDir());
+  await installation.up({ DOCKER_HOST: 'unix:///nonexistent/docker.sock' });
   const keyFile = join(installation.home.root, 'owner-key');
   await writeFile(keyFile, lent.key.privateKey, { mode: 0o600 });
   const list = join(installation.home.root, 'hosts.csv');

@@ -1,11 +1,10 @@
 import { execFile } from 'node:child_process';
-import { mkdir, readdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { hasServer } from '../../cli/local/temporal-programs.ts';
-import { cacheDir } from '../../config/tool-paths.mjs';
 import { findFreePorts } from '../e2e/harness/free-ports.ts';
 import type { Installation } from '../e2e/harness/installation.ts';
+import { useOwnSoftware } from '../e2e/harness/own-software.ts';
 
 const run = promisify(execFile);
 const thisCheckout = join(import.meta.dirname, '../..');
@@ -18,7 +17,8 @@ export async function startRelease({ home, env, succeed, up }: Installation, com
   const folder = join(home.root, 'release');
   const script = 'mkdir "$0" && git archive "$1" | tar -x -C "$0" && cd "$0" && npm ci --prefer-offline --no-audit';
   await run('sh', ['-c', script, folder, commit], { cwd: thisCheckout });
-  env['SLIPWAY_CACHE'] = await linkCache(join(home.root, 'cache'));
+  // Each release replaces the software files of the other.
+  await useOwnSoftware({ home, env });
   const setUp = (checkout: string) => run(process.execPath, [join(checkout, 'setup/main.mjs'), ...setUpFlags], { env });
   await setUp(folder);
   const released = (args: readonly string[]) => succeed(args, { command: join(folder, 'cli/bin.mjs') });
@@ -34,12 +34,4 @@ export async function startRelease({ home, env, succeed, up }: Installation, com
       if (hasServer()) await succeed(['up', '--close']);
     },
   };
-}
-
-/** Makes a cache that has the programs of the usual one, but software files of its own, because each release replaces them. */
-async function linkCache(folder: string): Promise<string> {
-  await mkdir(folder);
-  const shared = (await readdir(cacheDir())).filter((name) => !['software', 'setup.lock'].includes(name) && !name.startsWith('.'));
-  await Promise.all(shared.map((name) => symlink(join(cacheDir(), name), join(folder, name))));
-  return folder;
 }

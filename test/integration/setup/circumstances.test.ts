@@ -188,6 +188,12 @@ describe('set-up', () => {
     ]);
   });
 
+  test('set-up for npm test builds neither of them', async () => {
+    const { stdout } = await host.run(['--check', '--for-tests', '--only', 'image', '--only', 'hosts']);
+    expect(stdout).toMatch(/^missing +runc /m);
+    expect(stdout).not.toMatch(/node-problem-detector|crictl/);
+  });
+
   test('set-up uses a program in PATH only if it has the right version', async () => {
     await host.install('temporal', 'echo "temporal version 1.9.1 (Server 1.32.0)"');
     await host.install('kubectl', `echo '{"clientVersion":{"gitVersion":"v1.30.0"}}'`);
