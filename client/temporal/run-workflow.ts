@@ -16,6 +16,7 @@ import { isDenied } from './refusal.ts';
 import { withDeadline, type TemporalSession, sinceMs } from './session.ts';
 
 const POLLER_CHECK_MS = 1_000;
+const ABANDON_MS = 2_000;
 
 export type WorkflowType = keyof typeof workflows;
 export type InputOf<Type extends WorkflowType> = Parameters<(typeof workflows)[Type]>[0];
@@ -94,8 +95,7 @@ export async function runWorkflow<Type extends WorkflowType>(
       throw error;
     });
     return await Promise.race([result, withoutWorker]).catch(async (error: unknown) => {
-      // Terminates the request's workflow, because the CLI no longer waits for its result.
-      await withDeadline(session, () => handle.terminate('the caller has gone'), 2_000).catch(() => undefined);
+      await abandon(session, type, handle).catch(() => undefined);
       throw error;
     });
   } catch (error) {
@@ -114,8 +114,18 @@ async function startAsReader<Result>(session: TemporalSession, type: WorkflowTyp
   return session.client.getHandle<() => Promise<Result>>(readWorkflowId(read));
 }
 
-async function hasBegun(session: TemporalSession, handle: Pick<WorkflowHandle, 'fetchHistory'>): Promise<boolean> {
-  const { events } = await withDeadline(session, () => handle.fetchHistory());
+/** Terminates a request for which the CLI no longer waits, unless that would leave a change half done. */
+async function abandon(
+  session: TemporalSession,
+  type: WorkflowType,
+  handle: Pick<WorkflowHandle, 'fetchHistory' | 'terminate'>,
+): Promise<void> {
+  if (listed.has(type) && (await hasBegun(session, handle, ABANDON_MS))) return;
+  await withDeadline(session, () => handle.terminate('the caller has gone'), ABANDON_MS);
+}
+
+async function hasBegun(session: TemporalSession, handle: Pick<WorkflowHandle, 'fetchHistory'>, ms?: number): Promise<boolean> {
+  const { events } = await withDeadline(session, () => handle.fetchHistory(), ms);
   return (events ?? []).some((event) => Boolean(event.workflowTaskCompletedEventAttributes));
 }
 

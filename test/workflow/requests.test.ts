@@ -118,6 +118,25 @@ test('if Temporal refuses the TemporalNamespaceDivision attribute, a read-only r
   await expect.poll(() => listTypes('WorkflowId STARTS_WITH "refused/"')).toEqual(['describeInstallation']);
 });
 
+test('a change that has begun goes on when its command loses the answer', async () => {
+  await using world = await startWorld();
+  world.hanging.add('removeHost');
+  const session = sessionOf(env());
+  const lose = async (): Promise<never> => {
+    await expect.poll(() => countCalls(world, 'removeHost')).toBe(1);
+    throw new Error('the connection was reset');
+  };
+  const connection = Object.create(session.connection, { withAbortSignal: { value: lose } });
+  const request = { type: 'removeHost', idPrefix: 'lost/remove', input: { name: 'one' } } as const;
+  await expect(runWorkflow({ ...session, connection }, request)).rejects.toThrow('the connection was reset');
+  await expect.poll(() => listTypes('WorkflowId STARTS_WITH "lost/"')).toEqual(['removeHost']);
+  for await (const { workflowId } of env().client.workflow.list({ query: 'WorkflowId STARTS_WITH "lost/"' })) {
+    const handle = env().client.workflow.getHandle(workflowId);
+    expect((await handle.describe()).status.name).toBe('RUNNING');
+    await handle.terminate();
+  }
+});
+
 async function listTypes(query: string): Promise<readonly string[]> {
   const types: string[] = [];
   for await (const { type } of env().client.workflow.list({ query })) types.push(type);
