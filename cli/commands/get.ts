@@ -69,6 +69,7 @@ export function register(command: Command): void {
       if (kind === 'kubeconfig') return (await import('../kubeconfig/get-kubeconfig.ts')).writeKubeconfig(names, flags);
       if (kind === 'software') {
         refuseFlags(flags, ['selector', 'watch', 'timeout', 'blocked'], 'does not apply to software');
+        if (names.length > 0) refuseFlags(flags, ['cluster'], 'does not apply together with names, which are those of clusters');
         const { listSoftware } = await import('../get/list-software.ts');
         return listSoftware(flags.cluster === undefined ? names : [flags.cluster], flags);
       }

@@ -36,6 +36,7 @@ describe('usage errors', () => {
     [['get', 'clusters', '-o', 'xml'], 'Allowed choices are table, wide, json, yaml, name'],
     [['get', 'clusters', '--timeout', '5s'], '--timeout needs --watch'],
     [['get', 'clusters', '--keep-context'], '--keep-context applies only to kubeconfig'],
+    [['get', 'software', 'demo', '--cluster', 'other'], '--cluster does not apply together with names'],
     [['get', 'kubeconfig', 'demo', '--watch'], '--watch does not apply to kubeconfig'],
     [['get', 'kubeconfig', 'demo', '-o', 'json'], '-o json does not apply to kubeconfig, which is always YAML'],
     [['get', 'kubeconfig'], 'name one cluster'],
