@@ -27,3 +27,9 @@ export function printablePart(text: string): string {
 export function printableJson(json: string): string {
   return json.replaceAll(unprintable, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
+
+/** Returns the first line of a message, without a final sentence that only announces the next lines ("Its last lines:"). */
+export function firstLine(text: string): string {
+  const [first = '', next] = text.trim().split('\n', 2);
+  return next === undefined ? first : first.replace(/(?<=\.) [^.]*:$/, '');
+}

@@ -1,7 +1,7 @@
 import type { Step } from '../../domain/state/step.ts';
 import { stepVerb } from '../render/step-label.ts';
-import { firstLine } from '../render/text.ts';
 import type { HeartbeatDetails, Progress, StepProgress } from '../../client/follow/progress.ts';
+import { firstLine } from '../../domain/printable.ts';
 
 /** Returns what a running step is doing, as one line: "kubeadm init: waiting for the API server". */
 export function describeStepWork(step: Step, progress: StepProgress | undefined): string {

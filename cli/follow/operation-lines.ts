@@ -3,10 +3,10 @@ import { isOpen } from '../../domain/state/operation.ts';
 import type { Step } from '../../domain/state/step.ts';
 import { formatDuration } from '../render/age.ts';
 import { describeGaveUp, stepLabel, warningsOf } from '../render/step-label.ts';
-import { firstLine } from '../render/text.ts';
 import { describeAttempts, describeStepWork } from './activity-text.ts';
 import type { Progress, StepProgress } from '../../client/follow/progress.ts';
 import { shownSteps } from './shown-steps.ts';
+import { firstLine } from '../../domain/printable.ts';
 
 /**
  * Returns a log line for each change in an operation since the previous poll, for output that is not a terminal. After the first poll, it

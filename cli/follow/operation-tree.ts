@@ -14,11 +14,12 @@ import { describeDown, machinesDown, type Down } from '../../domain/status/machi
 import { formatAge, formatDuration } from '../render/age.ts';
 import { countEqualRows, type CountedRow } from '../render/equal-rows.ts';
 import { stepLabel } from '../render/step-label.ts';
-import { firstLine, segment, type Line, type Style } from '../render/text.ts';
+import { segment, type Line, type Style } from '../render/text.ts';
 import { renderTree, type TreeNode } from '../render/tree.ts';
 import { describeStepWork } from './activity-text.ts';
 import type { Progress } from '../../client/follow/progress.ts';
 import { shownSteps } from './shown-steps.ts';
+import { firstLine } from '../../domain/printable.ts';
 
 type RowState = 'done' | 'running' | 'waiting' | 'blocked' | 'cancelled';
 type RowFacts = { readonly name: string; readonly took: string; readonly text: string };

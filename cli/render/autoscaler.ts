@@ -4,7 +4,7 @@ import type { AutoscalerView, NodeStatus, WaitingPods } from '../../domain/autos
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
 import { formatAge } from './age.ts';
 import { renderColumns, renderTable } from './table.ts';
-import { firstLine } from './text.ts';
+import { firstLine } from '../../domain/printable.ts';
 
 export function renderAutoscaler(view: AutoscalerView): string {
   const { groups, waiting, nodes, held, differences, warnings, at } = view;

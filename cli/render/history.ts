@@ -1,10 +1,9 @@
 import type { ClusterHistory, HistoryItem } from '../history/history.ts';
 import type { Colors } from '../terminal.ts';
 import { formatDuration, formatTime } from './age.ts';
-import { printableLine } from '../../domain/printable.ts';
+import { firstLine, printableLine } from '../../domain/printable.ts';
 import { describeGaveUp, historyVerb, warningsOf } from './step-label.ts';
 import { renderColumns } from './table.ts';
-import { firstLine } from './text.ts';
 
 /** Returns the table of `slipway history`: commands with their steps below them, sorted by start. */
 export function renderHistory(history: ClusterHistory, options: { readonly wide: boolean; readonly colors: Colors }): string {

@@ -4,7 +4,7 @@ import type { ClusterView, MachineView, OperationView, ReplicaView } from '../..
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { formatAge, formatDuration } from './age.ts';
 import { renderColumns } from './table.ts';
-import { firstLine } from './text.ts';
+import { firstLine } from '../../domain/printable.ts';
 
 export type ListingOptions = { readonly wide: boolean; readonly now: number };
 

@@ -37,12 +37,6 @@ function cut(line: Line, width: number): Line {
   return kept;
 }
 
-/** Returns the first line of a message, without a final sentence that only announces the next lines ("Its last lines:"). */
-export function firstLine(text: string): string {
-  const [first = '', next] = text.trim().split('\n', 2);
-  return next === undefined ? first : first.replace(/(?<=\.) [^.]*:$/, '');
-}
-
 /** Returns a count with its noun in singular or plural, for example "1 step" or "3 steps". */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;

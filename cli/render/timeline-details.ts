@@ -3,7 +3,7 @@ import type { TimelineOperation } from '../history/timeline.ts';
 import { formatDuration } from './age.ts';
 import { html, type Html } from './html.ts';
 import { historyVerb } from './step-label.ts';
-import { firstLine } from './text.ts';
+import { firstLine } from '../../domain/printable.ts';
 
 export const outcomeMarks: Readonly<Record<HistoryItem['outcome'], string>> = {
   accepted: '·',

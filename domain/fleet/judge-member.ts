@@ -14,6 +14,7 @@ import { hasSpecification } from '../commands/apply.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { findDesired, ownersIn } from '../state/owner.ts';
 import { replicasField } from '../commands/merge-apply.ts';
+import { firstLine } from '../printable.ts';
 
 /**
  * What one look at a cluster means for its fleet. `hasStopped`: the failure is an operation that has stopped. `isInDoubt`: a
@@ -100,7 +101,7 @@ function isAtWork(state: ClusterState, operation: Operation): boolean {
 
 function describeStopped({ id, phase, cancelled, evidence }: Operation): string {
   if (phase === 'Cancelled') return `operation ${id} was cancelled${cancelled === undefined ? '' : ` by ${cancelled.actor}`}`;
-  return `operation ${id} is ${phase}${evidence === undefined ? '' : `: ${evidence.message.split('\n')[0]}`}`;
+  return `operation ${id} is ${phase}${evidence === undefined ? '' : `: ${firstLine(evidence.message)}`}`;
 }
 
 /** Judges a cluster that could not be looked at, for example because its provider host is away. */

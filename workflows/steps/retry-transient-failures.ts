@@ -12,6 +12,7 @@ import { interruptions } from '../../domain/state/own-failures.ts';
 import { toEvidence, watchedPart } from '../details/evidence.ts';
 import type { onHost } from '../contracts/host-activities.ts';
 import { machineTask, type OnMachine } from './step-context.ts';
+import { firstLine } from '../../domain/printable.ts';
 
 type Surroundings = {
   readonly patience: Patience;
@@ -40,7 +41,7 @@ export async function retryTransientFailures<T>(
     } catch (error) {
       if (isCancellation(error) || !(error instanceof ActivityFailure)) throw error;
       const { error: type, message } = toEvidence(error, '');
-      const trouble = message.split('\n', 1)[0] ?? type;
+      const trouble = firstLine(message);
       if (interruptions.includes(type)) {
         const pauseMs = pauseAfterInterruption(interruptedMs);
         interruptedMs += pauseMs;

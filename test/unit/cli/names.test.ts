@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { joinNames } from '../../../cli/arguments/other-names.ts';
 import { machineWithShell } from '../../../cli/machine/machine-reference.ts';
-import { firstLine } from '../../../cli/render/text.ts';
 import { acceptedCluster, machine } from '../domain/support/clusters.ts';
+import { firstLine } from '../../../domain/printable.ts';
 
 describe('a kind and a name as separate arguments', () => {
   test.for([
