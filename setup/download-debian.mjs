@@ -88,7 +88,7 @@ export async function findApt() {
     unchanged: 'finished parts are kept; no software file was written',
     next: [
       'on Ubuntu: sudo apt-get install debian-archive-keyring; elsewhere let Docker pull that image,',
-      `then run: ${again}; or copy the file from another host (docs/hosts.md)`,
+      `then run: ${again}; or copy the file from another host (docs/offline.md)`,
     ],
   });
 }

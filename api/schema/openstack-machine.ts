@@ -82,7 +82,7 @@ const blockDevice = object({
 const commonFields = {
   image: selectorOf(object({ name: optionalWord, tags: words }), {
     imageRef: notSupported('works only with its Image in the manifest', 'add that, or write id or filter'),
-  }).describe("An image that [suits a host](../hosts.md) and has cloud-init. Default: the pool's."),
+  }).describe("An image that [suits a host](hosts.md#systems) and has cloud-init. Default: the pool's."),
   rootVolume: object({ sizeGiB, ...volumeFields })
     .optional()
     .describe('Boots from a volume, which is deleted with the server.'),
