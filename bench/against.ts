@@ -27,6 +27,14 @@ async function create(checkout: string): Promise<Timings> {
   return { 'create 3 + 3': await applyGenerated(installation, name, { controlPlanes: 3, workers: 3 }) };
 }
 
+async function list(checkout: string): Promise<Timings> {
+  await using installation = await startInstallation(flags, checkout);
+  await installation.slipway('apply', '-f', join(checkout, 'examples/in-memory.yaml'), '--yes');
+  let total = 0;
+  for (let count = 0; count < 30; count += 1) total += (await installation.slipway('get', 'clusters')).seconds;
+  return { 'get clusters, 30 times': total };
+}
+
 async function scaleAndUpgrade(checkout: string): Promise<Timings> {
   await using installation = await startInstallation(flags, checkout);
   await using _cluster = deleteAtEnd(installation, name);
@@ -62,7 +70,7 @@ async function createLarge(checkout: string): Promise<Timings> {
 type Side = 'theirs' | 'ours';
 const checkouts = { theirs: flags.checkout, ours: thisCheckout };
 const releases = flags.only === '' ? [releaseBefore, newestRelease] : [];
-const measures = [...(flags.only === '' ? [create, scaleAndUpgrade] : []), createSimulated, createLarge];
+const measures = [...(flags.only === '' ? [create, scaleAndUpgrade] : []), list, createSimulated, createLarge];
 const keptImage = (side: Side, version: string): string => `slipway-bench/${side}:${version}`;
 
 /** Builds a checkout's Machine images, and keeps them under a second name, because both checkouts use the same names. */
