@@ -69,9 +69,19 @@ export class ClusterRecorder {
     const { version } = this.#inbox.current();
     while (version > (this.#stored ?? 0)) {
       if (this.#writing === undefined && version <= (this.#saved?.version ?? 0)) return this.#refusal;
-      await (this.#writing ??= this.#write().finally(() => (this.#writing = undefined)));
+      await this.#writeInTurn();
     }
     return undefined;
+  }
+
+  /** Like `save`, but also sends a state that the store has refused before, because a person may have mended the store. */
+  async saveCommand(): Promise<Evidence | undefined> {
+    if (this.#inbox.current().version > (this.#stored ?? 0)) await this.#writeInTurn();
+    return this.save();
+  }
+
+  #writeInTurn(): Promise<void> {
+    return (this.#writing ??= this.#write().finally(() => (this.#writing = undefined)));
   }
 
   async #write(): Promise<void> {
