@@ -117,7 +117,7 @@ describe.for(providers)('a cluster that 0.3.0 made (%s)', (provider) => {
     expect(await findOpen()).toEqual(['ca', 'frontProxyCa', 'serviceAccount']);
     const spec = { clusterName: cluster, rotateKeys: { all: 1 } };
     const safeguards = { apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterSafeguards', metadata: { name: cluster }, spec };
-    await succeed([...(await lab.write(manifest, gated, safeguards)), '--detach']);
+    await succeed([...(await lab.write(manifest, {}, safeguards)), '--detach']);
     const isAtGate = async () => (await succeed(['describe', 'cluster', cluster])).includes('--gate old-keys');
     await untilTrue('the gate', isAtGate, { everyMs: 3000, timeoutMs: 15 * 60_000 });
     await succeed(['approve', 'cluster', cluster, '--gate', 'old-keys', '--reason', 'a test']);
