@@ -63,25 +63,16 @@ export class ClusterRecorder {
 
   /**
    * Waits until the store has the present state or a later one. One save runs at a time, so that each can name the one before it.
+   * @param again also sends a state that the store has refused before, because a person may have mended the store
    * @returns why the store has refused the state, if it has
    */
-  async save(): Promise<Evidence | undefined> {
+  async save({ again = false } = {}): Promise<Evidence | undefined> {
     const { version } = this.#inbox.current();
-    while (version > (this.#stored ?? 0)) {
-      if (this.#writing === undefined && version <= (this.#saved?.version ?? 0)) return this.#refusal;
-      await this.#writeInTurn();
+    for (let mustAsk = again; version > (this.#stored ?? 0); mustAsk = false) {
+      if (!mustAsk && this.#writing === undefined && version <= (this.#saved?.version ?? 0)) return this.#refusal;
+      await (this.#writing ??= this.#write().finally(() => (this.#writing = undefined)));
     }
     return undefined;
-  }
-
-  /** Like `save`, but also sends a state that the store has refused before, because a person may have mended the store. */
-  async saveCommand(): Promise<Evidence | undefined> {
-    if (this.#inbox.current().version > (this.#stored ?? 0)) await this.#writeInTurn();
-    return this.save();
-  }
-
-  #writeInTurn(): Promise<void> {
-    return (this.#writing ??= this.#write().finally(() => (this.#writing = undefined)));
   }
 
   async #write(): Promise<void> {

@@ -65,7 +65,7 @@ export async function clusterWorkflow(input: ClusterWorkflowInput): Promise<Clus
   const recorder = new ClusterRecorder(inbox, input);
   const saveCommand = () => {
     summary.withdrawOld(inbox.current());
-    return CancellationScope.nonCancellable(() => recorder.saveCommand());
+    return CancellationScope.nonCancellable(() => recorder.save({ again: true }));
   };
   const answered = handleCommands(inbox, saveCommand, input.answered);
   setHandler(stepReportSignal, (report) => inbox.signals.report(report));
