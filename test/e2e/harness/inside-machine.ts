@@ -73,3 +73,8 @@ export function etcdctl(machine: string, command: string): Promise<string> {
   // On a busy machine etcd may need longer than etcdctl's default of five seconds.
   return readInside(machine, `etcdctl ${flags} --dial-timeout=60s --command-timeout=60s ${command}`);
 }
+
+/** True from the moment in which an upgrade in place restarts this control plane's static Pods. */
+export async function hasApiServerOf(host: string, version: string): Promise<boolean> {
+  return (await readInside(host, `grep -ls 'kube-apiserver:${version}' /etc/kubernetes/manifests/kube-apiserver.yaml || true`)) !== '';
+}

@@ -2,7 +2,7 @@ import { cp, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
-import { readInside } from '../../e2e/harness/docker.ts';
+import { hasApiServerOf } from '../../e2e/harness/inside-machine.ts';
 import { getNodes, isReady, kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { loseDatabase } from '../../e2e/harness/lose-database.ts';
 import { note } from '../../e2e/harness/note.ts';
@@ -55,12 +55,12 @@ test(
     onTestFinished(writer.abort);
 
     const upgraded = new Set<string>();
-    const untilKubeadmRunsOnNextHost = () =>
+    const untilNextHostRestarts = () =>
       untilTrue(
-        'kubeadm upgrade on another host',
+        'the restart of the static Pods on another host',
         async () => {
-          const runs = await Promise.all(lab.hosts.map(({ name }) => readInside(name, "pgrep -f '[k]ubeadm upgrade' || true")));
-          const next = lab.hosts.find(({ name }, index) => runs[index] !== '' && !upgraded.has(name));
+          const runs = await Promise.all(lab.hosts.map(({ name }) => hasApiServerOf(name, newestRelease)));
+          const next = lab.hosts.find(({ name }, index) => runs[index] === true && !upgraded.has(name));
           return next !== undefined && upgraded.add(next.name).size > 0;
         },
         { everyMs: 1000 },
@@ -70,13 +70,13 @@ test(
       '--detach',
     ]);
 
-    await untilKubeadmRunsOnNextHost();
+    await untilNextHostRestarts();
     await killProcess(requireProcess(installation.home, 'worker'));
     note(`lost ${(await loseDatabase(installation)).join(', ')}`);
     await installation.up();
     expect(installation.transcript.at(-1)?.stderr).toContain(`because it had no workflow: cluster ${cluster}`);
 
-    await untilKubeadmRunsOnNextHost();
+    await untilNextHostRestarts();
     const env = {
       SLIPWAY_HOME: join(root, 'second'),
       SLIPWAY_STORE: store,

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { readInside } from '../../e2e/harness/docker.ts';
+import { hasApiServerOf } from '../../e2e/harness/inside-machine.ts';
 import { getNodes, isReady, kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { killProcess, requireProcess } from '../../e2e/harness/local-processes.ts';
 import { note } from '../../e2e/harness/note.ts';
@@ -86,8 +87,7 @@ test('an in-place upgrade of one control plane and one worker Node can be aborte
   await kubectl('delete', 'poddisruptionbudget', 'guarded');
   const startedAt = performance.now();
   const upgrade = installation.start(['apply', '-f', after, '--yes']);
-  const kubeadmRuns = async () => (await readInside(host, "pgrep -f '[k]ubeadm upgrade node --skip-phases' || true")) !== '';
-  await untilTrue('kubeadm upgrade to run', kubeadmRuns, { everyMs: 1000 });
+  await untilTrue('the restart of the static Pods', () => hasApiServerOf(host, to), { everyMs: 1000 });
   await killProcess(requireProcess(installation.home, 'worker'));
   await installation.up();
   const { code, stdout, stderr } = await upgrade.ended;
