@@ -8,7 +8,7 @@ import { startCli, type CliResult } from '../e2e/harness/cli.ts';
 import { docker, removeInstallation } from '../e2e/harness/docker.ts';
 import { createInstallation, type Installation } from '../e2e/harness/installation.ts';
 import { getNodes, isReady, kubectlFor } from '../e2e/harness/kubectl.ts';
-import { killProcess, killRecorded, requireProcess } from '../e2e/harness/local-processes.ts';
+import { killProcess, killRecorded, reachTemporal, requireProcess } from '../e2e/harness/local-processes.ts';
 import { note } from '../e2e/harness/note.ts';
 import { getMachines } from '../e2e/harness/views.ts';
 import { startPostgres } from '../integration/store/postgres-server.ts';
@@ -39,7 +39,7 @@ beforeAll(async () => {
     SLIPWAY_HOME: at('second'),
     SLIPWAY_HOST: 'b',
     SLIPWAY_STORE_KEY_FILE: at('second/key.json'),
-    TEMPORAL_ADDRESS: address,
+    ...reachTemporal(first.home),
     DOCKER_HOST: engine.address,
   };
   const schema = new URL(store).searchParams.get('options')?.split('=')[1];

@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { LocalHome } from '../../../client/local/home.ts';
 import { isRunning, runningRecord, type LocalProcessName, type ProcessRecord } from '../../../client/local/process-record.ts';
+import { ownerProfilePath } from '../../../config/tool-paths.mjs';
 
 /** Returns the worker or Temporal server that `slipway up` has recorded. @throws if it is not running */
 export function requireProcess(home: LocalHome, name: LocalProcessName): ProcessRecord {
@@ -25,4 +27,10 @@ export async function killRecorded(home: LocalHome): Promise<void> {
     const record = runningRecord(home, name);
     if (record !== undefined) await killProcess(record);
   }
+}
+
+/** Returns the variables with which a command in another home reaches this home's Temporal, whether that is closed or open. */
+export function reachTemporal(home: LocalHome): NodeJS.ProcessEnv {
+  const profile = ownerProfilePath({ SLIPWAY_HOME: home.root });
+  return existsSync(profile) ? { TEMPORAL_CONFIG_FILE: profile } : { TEMPORAL_ADDRESS: requireProcess(home, 'temporal').address };
 }

@@ -6,7 +6,7 @@ import { hasApiServerOf } from '../../e2e/harness/inside-machine.ts';
 import { getNodes, isReady, kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { loseDatabase } from '../../e2e/harness/lose-database.ts';
 import { note } from '../../e2e/harness/note.ts';
-import { killProcess, requireProcess } from '../../e2e/harness/local-processes.ts';
+import { killProcess, reachTemporal, requireProcess } from '../../e2e/harness/local-processes.ts';
 import { untilTrue } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { getMachines } from '../../e2e/harness/views.ts';
@@ -82,7 +82,7 @@ test(
       SLIPWAY_STORE: store,
       SLIPWAY_STORE_KEY_FILE: join(root, 'keys/store.json'),
       SLIPWAY_BACKUPS: join(root, 'backups'),
-      TEMPORAL_ADDRESS: requireProcess(installation.home, 'temporal').address,
+      ...reachTemporal(installation.home),
     };
     const newer = (...args: readonly string[]) => installation.succeed(args, { command, env });
     try {
