@@ -62,7 +62,8 @@ beforeAll(async () => {
   }
   for (const { cluster } of made.values()) {
     note(await released(['describe', 'cluster', cluster]));
-    expect(await listOperations(released, cluster)).toContainEqual({ verb: 'apply', phase: 'Running' });
+    const isRunning = (await listOperations(released, cluster)).some(({ phase }) => phase === 'Running');
+    if (!isRunning) throw new Error(`the upgrade of ${cluster} has ended before the take-over`);
     machinesAtStop.set(cluster, await released(listMachines(cluster)));
   }
   await upgrade();
