@@ -67,10 +67,9 @@ test("if the store refuses the cluster's record with a conflict, the create is B
 test('a command that the store has refused succeeds once the store is mended, although its repetition changes nothing', async () => {
   await using world = await startWithCluster('mended', 1, 0);
   world.failing.set('recordCluster', () => ApplicationFailure.create({ type: 'RecordConflictError', message: 'two writers' }));
-  const pause = () => send('mended', 'pause', { paused: true });
-  await expect(pause()).rejects.toMatchObject({ cause: { type: 'RecordConflictError' } });
+  await expect(send('mended', 'pause', { paused: true })).rejects.toMatchObject({ cause: { type: 'RecordConflictError' } });
   world.failing.clear();
-  await expect(pause()).resolves.toBeDefined();
+  await expect(send('mended', 'pause', { paused: true })).resolves.toBeDefined();
 });
 
 test("a delete that interrupts a create's allocation of addresses is not blocked by that allocation", async () => {
