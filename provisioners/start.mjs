@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 /**
  * Runs a provisioner's built files in an installed package, and its sources (Node.js 24 or later) in a checkout.
- * @param {string} name its folder
+ * @param {string} name the provisioner's folder, such as hetzner
  */
 export async function startProvisioner(name) {
   const sources = new URL(`${name}/main.ts`, import.meta.url);

@@ -19,7 +19,7 @@ const sources = fileURLToPath(new URL('../node-image', import.meta.url));
 
 const problemDetector = 'node-problem-detector';
 
-/** Leaves out the parts that neither the demo nor `npm test` runs. @param {readonly Part[]} parts */
+/** Returns `parts` without node-problem-detector and crictl, which neither the demo nor `npm test` runs. @param {readonly Part[]} parts */
 export const leanParts = (parts) => parts.filter(({ name }) => name !== problemDetector && name !== 'crictl');
 
 /** Programs for a Machine's /usr/bin, by the part that provides them. */

@@ -21,11 +21,11 @@ import { writeTar } from './tar-files.mjs';
  * @property {import('../api/versions.mjs').KubernetesRelease} release
  * @property {string} arch
  * @property {readonly import('./parts.mjs').Part[]} parts
- * @property {string} folder
+ * @property {string} folder where the software file is looked for and written
  * @property {string | undefined} [runtime] such as runc-v1.5.3, for a file with only that part of the runtime
  */
 
-/** The software for the hosts of `npm test` lies apart, so that no worker installs it on a user's hosts. */
+/** Returns the folder for the software files of `npm test`. They lack some programs, so they must stay out of `softwareDir`, which workers read. */
 export const leanSoftwareDir = () => `${softwareDir()}-for-tests`;
 
 /** @param {Wanted} wanted */

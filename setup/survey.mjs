@@ -78,7 +78,7 @@ export async function survey({ only, forDemo, isLean, kubernetesVersion, hostsAr
   const images = only.has('image');
   const allParts = images ? machineParts({ release, arch, ...(await ownParts()) }) : [];
   const parts = isLean ? leanParts(allParts) : allParts;
-  // A complete image serves as a lean one too.
+  // With `isLean`, an existing image that has all parts counts as up to date too.
   const machineContents = () => [allParts, parts].map((each) => machineContent({ release, arch, parts: each }));
   const [machineImage, loadBalancerImage] = images
     ? await Promise.all([

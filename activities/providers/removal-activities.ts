@@ -30,7 +30,7 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
   const lookAtNode = async (task: DrainTask, signal: AbortSignal): Promise<NodeReachability> => {
     const { name } = task.machine;
     const node = (await workload.listNodes(apiAccess(task), signal)).find((found) => found.name === name);
-    // Asks the provider only if there is a doubt, because that can take a login to each host.
+    // Lists the provider's machines only if the Node is Unknown or the Machine is gone, because on hosts that logs in to each of them.
     if (node?.ready !== 'Unknown' && task.isGone !== true) return 'answers';
     const machine = (await provider.machines.list(task.cluster, signal)).find((found) => found.machine === name);
     return judgeNode({ ...defined({ node }), machine: machine?.state ?? 'absent', now: now() });
@@ -111,7 +111,7 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
         if (decision.action === 'done') return { left: [] };
         if (decision.action === 'giveUp') return { left: decision.left };
         reportProgress({ phase: 'out of service', waitingFor: decision.waitingFor.slice(0, 3).join(', ') });
-        // Kubernetes would delete them too, but only every 20 s, and only once the Node is not Ready.
+        // Kubernetes' Pod garbage collector would delete these Pods too, but it runs every 20 s and skips Nodes that are still Ready.
         for (const pod of pods.filter(isEnding)) await maintenance.deletePod(access, pod, 0, signal);
         await sleep(pollMs, undefined, { signal });
       }

@@ -45,7 +45,7 @@ export const readCron = (text: string): { readonly cron: string; readonly timeZo
   return { cron: SHORT_FORMS.get(cron) ?? cron, ...defined({ timeZone }) };
 };
 
-/** Matches abbreviations such as BST. Those that name one zone of the time zone database, such as UTC and CET, are excepted. */
+/** Matches three-letter abbreviations such as BST, but not those that are names in the time zone database, such as UTC and CET. */
 const ABBREVIATION = /^(?!UTC|UCT|GMT|[CEMW]ET|HST|PRC|RO[CK])[A-Z]{3}$/i;
 
 /** Checks the name of a time zone. Refuses offsets such as "+01:00", because Temporal accepts only names. */

@@ -114,7 +114,7 @@ async function startAsReader<Result>(session: TemporalSession, type: WorkflowTyp
   return session.client.getHandle<() => Promise<Result>>(readWorkflowId(read));
 }
 
-/** Terminates a request for which the CLI no longer waits, unless that would leave a change half done. */
+/** Terminates a request's workflow after the CLI has stopped waiting. A `listed` one that has begun runs on, so that its change completes. */
 async function abandon(
   session: TemporalSession,
   type: WorkflowType,

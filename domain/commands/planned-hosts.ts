@@ -22,7 +22,7 @@ export function listPlannedHosts(steps: readonly ProjectedStep[]): PlannedHosts 
   return known.length === 0 ? undefined : Object.fromEntries(known);
 }
 
-/** Gives each Machine the next of its operation's planned hosts. Returns them by Machine name, and the state without them. */
+/** Assigns each new Machine the next host in its operation's `hosts`. Returns those hosts by Machine name, and the state with them removed. */
 export function takePlannedHosts(state: ClusterState, machines: readonly NewMachine[]) {
   const hosts = new Map<string, string>();
   let left = state;

@@ -3,7 +3,7 @@ import type { ObservedNode } from '../state/observation.ts';
 /**
  * State of a Node's kubelet, which decides how a drain treats its Pods:
  * answers  the kubelet reports
- * silent   either Kubernetes or the provider misses the Machine: its Pods may still serve
+ * silent   the Node is Unknown but its machine runs, or the machine is absent but the Node is not Unknown yet: Pods may still serve
  * lost     the kubelet will not return to end the Node's Pods
  */
 export type NodeReachability = 'answers' | 'silent' | 'lost';
@@ -27,7 +27,7 @@ type Seen = {
  * delay the kubelet's reports by the 50 s that Kubernetes allows.
  */
 export function judgeNode({ node, machine, now }: Seen): NodeReachability {
-  // Budgets count until Kubernetes agrees that the kubelet is gone, in case the provider is wrong.
+  // An absent machine is not `lost` before its Node is Unknown, so that a wrong answer of the provider cannot bypass PodDisruptionBudgets.
   if (node?.ready !== 'Unknown') return machine === 'absent' ? 'silent' : 'answers';
   return machine === 'running' && now - node.readySince < patienceMs ? 'silent' : 'lost';
 }

@@ -63,7 +63,7 @@ export class ClusterRecorder {
 
   /**
    * Waits until the store has the present state or a later one. One save runs at a time, so that each can name the one before it.
-   * @param again also sends a state that the store has refused before, because a person may have mended the store
+   * @param again if the store has refused this version before, writes it once more instead of returning that refusal
    * @returns why the store has refused the state, if it has
    */
   async save({ again = false } = {}): Promise<Evidence | undefined> {
