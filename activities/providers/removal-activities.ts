@@ -11,6 +11,7 @@ import { drain, type DrainResult } from '../kubernetes/drain.ts';
 import { machineOf, type MachineTask } from './infrastructure-activities.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { describeApiError } from '../kubernetes/errors.ts';
+import { deleteAtOnce } from '../kubernetes/lost-pods.ts';
 import { shareReads, readBoundClaims } from '../kubernetes/read-data.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
@@ -112,7 +113,7 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
         if (decision.action === 'giveUp') return { left: decision.left };
         reportProgress({ phase: 'out of service', waitingFor: decision.waitingFor.slice(0, 3).join(', ') });
         // Kubernetes' Pod garbage collector would delete these Pods too, but it runs every 20 s and skips Nodes that are still Ready.
-        for (const pod of pods.filter(isEnding)) await maintenance.deletePod(access, pod, 0, signal);
+        await deleteAtOnce({ maintenance, access, signal }, pods.filter(isEnding));
         await sleep(pollMs, undefined, { signal });
       }
     },
