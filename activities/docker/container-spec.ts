@@ -81,6 +81,8 @@ export function buildMachineContainer(request: MachineRequest, limits: EngineLim
   };
 }
 
+export const authorizedKeysPath = '/root/.ssh/authorized_keys';
+
 /**
  * SSH keys and settings of a Machine. sshd ignores keys that other users can read or change, and folders that they can
  * write to.
@@ -89,7 +91,7 @@ export function machineFiles(request: MachineRequest): readonly ArchiveEntry[] {
   const services = request.serviceSubnets ?? [];
   return [
     { path: '/root/.ssh', mode: 0o700 },
-    { path: '/root/.ssh/authorized_keys', mode: 0o600, content: withNewline(request.sshAuthorizedKey) },
+    { path: authorizedKeysPath, mode: 0o600, content: withNewline(request.sshAuthorizedKey) },
     { path: '/etc/ssh/ssh_host_ed25519_key', mode: 0o600, content: withNewline(request.sshHostKey) },
     ...(services.length === 0
       ? []

@@ -1,12 +1,14 @@
+import type Dockerode from 'dockerode';
 import { defined } from '../../api/defined.ts';
-import type { Machines, ObservedMachine } from '../seams/machines.ts';
+import type { MachineRequest, Machines, ObservedMachine } from '../seams/machines.ts';
 import type { DockerContext } from './alive-clusters.ts';
 import { releaseClaims } from './claims.ts';
-import { buildMachineContainer, machineFiles } from './container-spec.ts';
+import { authorizedKeysPath, buildMachineContainer, machineFiles } from './container-spec.ts';
 import { removeOwned } from './delete.ts';
 import { endedContainers } from './ended-containers.ts';
 import { callEngine } from './engine.ts';
 import { ensureContainer, inspectContainer, listContainers, startContainer } from './ensure-container.ts';
+import { execInContainer } from './exec.ts';
 import { assertOwnedByMachine, machineLabels, ownedBy, readMachineLabels } from './labels.ts';
 import { ensureClusterNetwork } from './network.ts';
 
@@ -18,9 +20,14 @@ export function createDockerMachines({ docker, store, host, alive, limitsOf }: D
   return {
     async ensure(request, signal) {
       return alive.whileAlive(request.cluster, async (): Promise<ObservedMachine> => {
-        const [limits] = await Promise.all([limitsOf(request.cluster, signal), ensureClusterNetwork(docker, request, signal)]);
+        const [limits, before] = await Promise.all([
+          limitsOf(request.cluster, signal),
+          inspectContainer(docker, request.machine, signal),
+          ensureClusterNetwork(docker, request, signal),
+        ]);
         const spec = buildMachineContainer(request, limits);
         await ensureContainer({ docker, spec, labels: machineLabels(request), files: machineFiles(request), signal });
+        if (before !== undefined) await authorizeKey(docker, request, signal);
         const { machine, machineUid, role, owner, version, address, sshPort, failureDomain } = request;
         return { machine, machineUid, role, owner, version, address, sshPort, ...defined({ failureDomain }), state: 'running' };
       });
@@ -57,4 +64,17 @@ export function createDockerMachines({ docker, store, host, alive, limitsOf }: D
     },
     ends: (signal) => endedContainers(docker, signal),
   };
+}
+
+/** Adds the cluster's SSH key to a Machine that lacks it, as one does whose cluster goes back to a backup from before a rotation. */
+async function authorizeKey(docker: Dockerode, { machine, sshAuthorizedKey }: MachineRequest, signal: AbortSignal): Promise<void> {
+  const script = `missing=$(printf '%s\\n' "$KEYS" | grep -vxFf "$FILE") || exit 0; printf '\\n%s\\n' "$missing" >>"$FILE"`;
+  await execInContainer({
+    docker,
+    container: docker.getContainer(machine),
+    what: `authorize the cluster's SSH key in container ${machine}`,
+    command: ['sh', '-c', script],
+    variables: { KEYS: sshAuthorizedKey, FILE: authorizedKeysPath },
+    signal,
+  });
 }

@@ -1,5 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
 import type { HostRequests } from '../../domain/hosts/choose-hosts.ts';
 import { sshReach } from '../../domain/network/reach.ts';
 import type { RecoverySurvey } from '../../domain/recovery/decide-recovery.ts';
@@ -48,7 +49,7 @@ export function createSurveyActivities({ provider, bootstrapper, workload, runne
         ({ exitCode, stdout }) => exitCode === 0 && !lines.every((line) => stdout.includes(line)),
         (error: unknown) => error instanceof SshAuthenticationError,
       );
-    return (await Promise.all(controlPlanes.filter(({ ssh }) => ssh !== undefined).map(differs))).includes(true);
+    return (await Promise.all(controlPlanes.map(differs))).includes(true);
   };
 
   const hasOtherHostKey = (cluster: ClusterIdentity, found: ObservedMachine): Promise<boolean> =>
@@ -99,6 +100,7 @@ export function createSurveyActivities({ provider, bootstrapper, workload, runne
       ]);
       const running = found.filter(({ state, unknown }) => state === 'running' && unknown === undefined);
       const controlPlanes = controlPlanesOf(running);
+      const mayHaveOtherKeys = request.isLost === true && abilitiesOf(desired.controlPlane.infrastructure).hasShell;
       const [otherKeys, inApi] = await Promise.all([
         Promise.all(controlPlanes.map(async (each) => ((await hasOtherHostKey(cluster, each)) ? each.machine : []))),
         controlPlanes.length < quorum ? {} : askApi(request),
@@ -108,7 +110,7 @@ export function createSurveyActivities({ provider, bootstrapper, workload, runne
         ...withoutEmpty({ addresses: Object.fromEntries(found.flatMap((each) => (each.ssh ? [[each.machine, each.address]] : []))) }),
         ...defined({ endpoint: request.endpoint }),
         withOtherKey: otherKeys.flat(),
-        ...(request.isLost === true && (await hasOtherKeys(cluster, controlPlanes)) && { hasOtherKeys: true }),
+        ...(mayHaveOtherKeys && (await hasOtherKeys(cluster, controlPlanes)) && { hasOtherKeys: true }),
         freeHosts,
         ...endpoint,
         ...inApi,

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { getNodes, isReady, kubectlFor, type Kubectl } from '../e2e/harness/kubectl.ts';
+import { loseInstallation } from '../e2e/harness/lose-installation.ts';
 import { writeManifest } from '../e2e/harness/manifest.ts';
 import { untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
@@ -95,4 +96,21 @@ test('single keys are replaced while Machines are replaced and added, and cannot
   expect(await findOpen()).toEqual(['frontProxyCa', 'serviceAccount']);
   await expectServing();
   expect(await apply({ ca: 0 })).toMatchObject({ stderr: expect.stringContaining('cannot go back') });
+});
+
+test('without the store, a recovery takes the same Machines back to the keys of an older backup', { timeout: 25 * 60_000 }, async () => {
+  const backup = (await installed().succeed(['backup', 'create', cluster])).trim();
+  const before = (await getMachines(installed(), cluster)).map(({ name }) => name);
+  await apply({ ca: 2, etcdCa: 1, ssh: 2 }, '--detach');
+  await untilGate();
+  await installed().succeed(['approve', 'cluster', cluster, '--gate', 'old-keys', '--reason', 'a test']);
+  await installed().succeed(['watch', 'cluster', cluster]);
+
+  const { installation, key } = await loseInstallation(installed());
+  const { code, stdout, stderr } = await installation.run(['recover', `cluster/${cluster}`, '--backup', backup, '--key', key, '--yes']);
+
+  expect([code, stdout + stderr]).toEqual([0, expect.stringMatching(/old\s+ones\s+count\s+again/)]);
+  expect((await getMachines(installation, cluster)).map(({ name }) => name)).toEqual(before);
+  kubectl = await kubectlFor(installation, cluster);
+  await expectServing();
 });

@@ -84,6 +84,19 @@ test("provisioning completes a Machine's container that an interrupted attempt h
   expect(await lookInside(docker, request.machine, 'cat /root/.ssh/authorized_keys')).toBe(request.sshAuthorizedKey);
 });
 
+test("a Machine that lacks the cluster's key gets it once, and keeps its other keys", async () => {
+  const { docker, provider, signal, wantMachine } = await createTestCluster();
+  const request = await wantMachine('w-1');
+  const sshAuthorizedKey = createKeyPair().publicKey;
+  await provider.machines.ensure(request, signal);
+
+  await provider.machines.ensure({ ...request, sshAuthorizedKey }, signal);
+  await provider.machines.ensure({ ...request, sshAuthorizedKey }, signal);
+
+  const keys = await lookInside(docker, request.machine, 'grep . /root/.ssh/authorized_keys');
+  expect(keys.split('\n')).toEqual([request.sshAuthorizedKey, sshAuthorizedKey]);
+});
+
 test.each(['stop', 'pause'] as const)(
   'a Machine that was stopped with docker %s is started again with its address and port',
   async (verb) => {
