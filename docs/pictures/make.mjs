@@ -1,9 +1,9 @@
 // @ts-check
 /**
- * Makes the README's pictures of a real create: `slipway up`, then `node docs/pictures/make.mjs` under Node 24 or later.
+ * Makes the manual's pictures of a real create: `slipway up`, then `node docs/pictures/make.mjs` under Node 24 or later.
  * It creates cluster `demo` of the installation that SLIPWAY_HOME names, looks at it meanwhile, and deletes it.
  */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -87,6 +87,7 @@ await Promise.all([
 if (child.exitCode === null) await once(child, 'close');
 await lookAtList('ClusterName="demo"', 'web-ui-list.png');
 await lookAtStep('ClusterName="demo" AND WorkflowType="initControlPlane"', 'web-ui-step.png');
+await drawTimeline('timeline.png');
 await browser.close();
 await once(spawn('sh', ['-c', `${slipway} delete cluster demo --yes`], { stdio: 'inherit' }), 'close');
 
@@ -98,4 +99,12 @@ async function drawTerminal(html, file) {
   );
   await terminal.locator('#t').screenshot({ path: join(folder, file) });
   await terminal.close();
+}
+
+/** Adds a worker, so that the timeline has two operations. @param {string} file */
+async function drawTimeline(file) {
+  execFileSync('sh', ['-c', `${slipway} scale md/demo-md-0 --replicas 3 --reason 'room for the batch jobs'`]);
+  const timeline = await browser.newPage({ viewport: { width: 1280, height: 600 } });
+  await timeline.setContent(execFileSync('sh', ['-c', `${slipway} history demo --timeline -`], { encoding: 'utf8' }));
+  await timeline.screenshot({ path: join(folder, file), fullPage: true });
 }
