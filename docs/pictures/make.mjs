@@ -24,7 +24,7 @@ const browser = await chromium.launch({
   executablePath: findBrowser() ?? '',
   args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
 });
-const page = await browser.newPage({ viewport: { width: 1440, height: 860 } });
+const page = await browser.newPage({ viewport: { width: 1760, height: 1200 } });
 await page.addInitScript(
   (shown) => localStorage.setItem('namespace-workflow-table-columns', shown),
   JSON.stringify({ default: columns.map((label) => ({ label })) }),
@@ -33,7 +33,7 @@ await page.addInitScript(
 page.setDefaultTimeout(60_000);
 // Loads the Web UI beforehand, so that it opens quickly during the create.
 await page.goto(link);
-await page.getByRole('heading', { name: /Workflows/ }).waitFor();
+await page.getByText('Saved Views').waitFor();
 
 // script(1) gives the command a terminal.
 const command = 'create cluster demo --control-plane-machine-count 1 --worker-machine-count 2';
@@ -49,18 +49,14 @@ async function lookAtCluster(file) {
   await page.getByRole('tab', { name: 'User Metadata' }).click();
   const details = page.frameLocator("xpath=//*[normalize-space(text())='Current Details']/following::iframe[1]");
   await details.getByRole('heading', { name: /Machines/ }).waitFor();
-  await page.screenshot({ path: join(folder, file), clip: { x: 64, y: 60, width: 1376, height: 800 } });
+  await takePart(file, 60, 1000);
 }
 
 /** @param {string} query @param {string} file */
 async function lookAtList(query, file) {
-  await page.setViewportSize({ width: 1660, height: 860 });
   await page.goto(`${workflows}?query=${encodeURIComponent(query)}`);
   await page.getByRole('link', { name: 'cluster/demo', exact: true }).first().waitFor();
-  // The panel of saved views hides columns, and needs a moment to close.
-  await page.getByText('Saved Views').locator('xpath=following::button[1]').click();
-  await page.waitForTimeout(1000);
-  await page.screenshot({ path: join(folder, file), clip: { x: 64, y: 60, width: 1596, height: 580 } });
+  await takePart(file, 60, 400);
 }
 
 /** @param {string} query @param {string} file */
@@ -70,9 +66,17 @@ async function lookAtStep(query, file) {
     .getByRole('link', { name: /\/init$/ })
     .first()
     .click();
-  await page.getByText('kubeadm init').first().waitFor();
-  await page.getByRole('heading', { name: 'Event History' }).evaluate((heading) => heading.scrollIntoView());
-  await page.screenshot({ path: join(folder, file), clip: { x: 64, y: 50, width: 1596, height: 360 } });
+  await page
+    .getByText(/runKubeadm.*kubeadm init/)
+    .first()
+    .waitFor();
+  const heading = await page.getByRole('heading', { name: 'Timeline' }).boundingBox();
+  await takePart(file, (heading?.y ?? 0) - 16, 340);
+}
+
+/** Takes a part of the page beside the Web UI's menu. @param {string} file @param {number} y @param {number} height */
+async function takePart(file, y, height) {
+  await page.screenshot({ path: join(folder, file), clip: { x: 256, y, width: 1504, height } });
 }
 
 /** @param {RegExp} shown on the terminal */
