@@ -102,6 +102,8 @@ export async function writeSoftwareFile({ log, detail, ...wanted }) {
     return (place.only ?? part.programs).map((program) => ({ name: `${place.folder}/${program}`, from: programPath(part, program) }));
   });
   const work = await mkdtemp(join(cacheDir(), '.work-'));
+  // Lies beside the final file, because their folder may be on another disk than the cache.
+  const file = join(folder, '.partial');
   const software = softwareOf(wanted);
   const forKubernetes = async () => {
     const config = (await readFile(join(rootfs, containerdConfig), 'utf8')).replace('@PAUSE@', release.pause);
@@ -123,17 +125,16 @@ export async function writeSoftwareFile({ log, detail, ...wanted }) {
     const packages = debian.map((each) => describeLibrary(each, 'deb/debian', `?arch=${arch}&distro=debian-${versions.debianNumber}`));
     const sbom = renderSbom({ name: 'slipway-software', version: software.version }, [...components, ...packages]);
     detail('compressing');
-    const file = join(work, 'software.tgz');
+    await mkdir(folder, { recursive: true });
     await writeTar(file, [
       { name: `opt/slipway/versions${suffix}`, content: await describeContent(wanted) },
       { name: `opt/slipway/sbom${suffix}.cdx.json`, content: sbom },
       ...entries,
     ]);
     const path = join(folder, await nameSoftwareFile(software, file));
-    await mkdir(folder, { recursive: true });
     await rename(file, path);
     for (const older of findSoftwareFiles(software, folder)) if (older !== path) await rm(older);
   } finally {
-    await rm(work, { recursive: true, force: true });
+    await Promise.all([work, file].map((path) => rm(path, { recursive: true, force: true })));
   }
 }

@@ -5,6 +5,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { cacheDir, toolPath } from '../../../config/tool-paths.mjs';
 import { quote } from '../../../domain/kubeadm/quote.ts';
+import { setUp } from '../../../workers/set-up.ts';
 import { docker, execInside, readInside } from '../../e2e/harness/docker.ts';
 import { kubectlWith } from '../../e2e/harness/kubectl.ts';
 import { note } from '../../e2e/harness/note.ts';
@@ -73,6 +74,9 @@ async function expectWhole(label: string): Promise<void> {
 }
 
 beforeAll(async () => {
+  // The hosts can only read this computer's cache.
+  const failure = await setUp(['--only', 'hosts', '--kubernetes-version', releaseBefore]);
+  if (failure !== undefined) throw new Error(failure);
   const cached = (await readdir(cacheDir())).filter((name) => !/^(\.|logs|node-compile-cache)/.test(name));
   const shared = {
     '/opt/clone': checkout,

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { promisify } from 'node:util';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
@@ -15,6 +15,7 @@ import { readInside } from '../../e2e/harness/docker.ts';
 import { kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { killProcess, requireProcess } from '../../e2e/harness/local-processes.ts';
 import { note } from '../../e2e/harness/note.ts';
+import { useOwnSoftware } from '../../e2e/harness/own-software.ts';
 import { untilTrue } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { kubeadmSpec, startHomeLab } from './home-lab.ts';
@@ -190,4 +191,12 @@ test("`default` goes back to Slipway's release", slowly, async () => {
   await installed().succeed(await write({ runc: 'default', cniPlugins: 'default' }, versions.kubernetes));
   await expectRunning({ containerd: named.containerd });
   expect(await describe(prod)).not.toContain('SoftwareCurrent');
+});
+
+test('set-up writes into a software folder that is on another file system than its cache', slowly, async () => {
+  const [folder, env] = [await mkdtemp('/dev/shm/slipway-software-'), {}];
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await useOwnSoftware({ home: installed().home, env }, folder);
+  await installed().succeed(['setup', '--only', 'hosts', '--runtime', `runc-${named.runc}`], { env });
+  expect(await readdir(folder)).toEqual([expect.stringContaining(`runc-${named.runc}`)]);
 });
