@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -78,6 +79,8 @@ beforeAll(async () => {
   const failure = await setUp(['--only', 'hosts', '--kubernetes-version', releaseBefore]);
   if (failure !== undefined) throw new Error(failure);
   const cached = (await readdir(cacheDir())).filter((name) => !/^(\.|logs|node-compile-cache)/.test(name));
+  // The command and the worker write files for their own user alone.
+  execFileSync('chmod', ['-R', 'a+rX', ...cached], { cwd: cacheDir() });
   const shared = {
     '/opt/clone': checkout,
     '/opt/tools/node': process.execPath,
