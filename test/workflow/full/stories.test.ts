@@ -137,6 +137,17 @@ test.for<readonly [string, Opening, ...Line[]]>([
     ['a Node is deleted'],
     ['an older store is put back'],
   ],
+  [
+    'a cluster is adopted while it has no power, with Machines that never joined',
+    {},
+    ['joins fail'],
+    ['change a pool'],
+    ['scale', 11],
+    ['the home is copied'],
+    ['change the gate'],
+    ['all Machines lose power', 0, 'at once'],
+    ['an older store is put back', 0, 'at once'],
+  ],
   ['an older home takes no upgrade back', {}, ['the home is copied'], ['upgrade'], ['an older home is put back']],
   [
     'a newer worker keeps a pause and undoes no create',

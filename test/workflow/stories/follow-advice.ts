@@ -7,8 +7,8 @@ import { serving } from './world.ts';
 
 const description = z.object({ waits: z.array(z.object({ kind: z.string(), next: z.array(z.string()) })) });
 
-/** Longer than any delay of a remediation, and than the retries of a step. */
-const patienceMs = 150_000;
+/** Longer than any delay of a remediation, than the retries of a step, and than the 150 s that a restart waits for a Node. */
+const patienceMs = 200_000;
 const mostCommands = 30;
 
 /** Returns the advice that changes something, without its explanation. A cancel only leads to another wait. */
@@ -95,8 +95,10 @@ async function followAdvice(story: Story, firstChoice: number): Promise<void> {
   for (;;) {
     for (const cluster of story.clusters) await cluster.heal();
     await story.settle();
-    // A new worker may need minutes to replay the histories of all stories. That time does not count, up to a limit.
-    changedAt = Math.max(changedAt, Math.min(story.unansweredAt, startedAt + 4 * patienceMs));
+    // A new worker may need minutes to replay the histories of all stories. That time does not count, up to a limit. Nor does the time
+    // before a mishap, after which an activity begins its wait anew.
+    const disturbedAt = story.installation.isCalmSince(changedAt) ? story.unansweredAt : Date.now();
+    changedAt = Math.max(changedAt, Math.min(disturbedAt, startedAt + 4 * patienceMs));
     // After one free choice the person takes the first advice, which is meant to be the most useful.
     const result = await followAdviceOnce(story, commands === 0 ? firstChoice : 0);
     if (result === 'done' && (await story.look()) && [...story.clusters, ...story.others].every(isWell)) return;
