@@ -102,7 +102,7 @@ export async function writeSoftwareFile({ log, detail, ...wanted }) {
     return (place.only ?? part.programs).map((program) => ({ name: `${place.folder}/${program}`, from: programPath(part, program) }));
   });
   const work = await mkdtemp(join(cacheDir(), '.work-'));
-  // Lies beside the final file, because their folder may be on another disk than the cache.
+  // The partial file is written in `folder`, because `rename` fails if `work` is on another file system.
   const file = join(folder, '.partial');
   const software = softwareOf(wanted);
   const forKubernetes = async () => {

@@ -66,7 +66,7 @@ export function createDockerMachines({ docker, store, host, alive, limitsOf }: D
   };
 }
 
-/** Adds the cluster's SSH key to a Machine that lacks it, as one does whose cluster goes back to a backup from before a rotation. */
+/** Appends `sshAuthorizedKey` to the container's authorized_keys if it is missing, for a recovery from a backup older than a key rotation. */
 async function authorizeKey(docker: Dockerode, { machine, sshAuthorizedKey }: MachineRequest, signal: AbortSignal): Promise<void> {
   const script = `missing=$(printf '%s\\n' "$KEYS" | grep -vxFf "$FILE") || exit 0; printf '\\n%s\\n' "$missing" >>"$FILE"`;
   await execInContainer({

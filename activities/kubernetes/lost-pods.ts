@@ -11,7 +11,7 @@ type Deletion = {
   readonly signal: AbortSignal;
 };
 
-/** Deletes Pods without a grace period. Their Node must be off or gone. */
+/** Deletes Pods without a grace period. Call it only for Pods of a Node that is powered off, deleted or in breakfix. */
 export async function deleteAtOnce({ maintenance, access, signal }: Deletion, pods: readonly DrainPod[]): Promise<void> {
   await inBatches(pods, parallelDeletes, (pod) => maintenance.deletePod(access, pod, 0, signal));
 }

@@ -74,7 +74,7 @@ async function lookAtStep(query, file) {
   await takePart(file, (heading?.y ?? 0) - 16, 340);
 }
 
-/** Takes a part of the page beside the Web UI's menu. @param {string} file @param {number} y @param {number} height */
+/** Saves a screenshot of the page without the Web UI's side menu. @param {string} file @param {number} y @param {number} height */
 async function takePart(file, y, height) {
   await page.screenshot({ path: join(folder, file), clip: { x: 256, y, width: 1504, height } });
 }
@@ -105,7 +105,7 @@ async function drawTerminal(html, file) {
   await terminal.close();
 }
 
-/** Adds a worker, so that the timeline has two operations. @param {string} file */
+/** Saves a screenshot of `slipway history --timeline`. Adds a worker first, so that it shows two operations. @param {string} file */
 async function drawTimeline(file) {
   execFileSync('sh', ['-c', `${slipway} scale md/demo-md-0 --replicas 3 --reason 'room for the batch jobs'`]);
   const timeline = await browser.newPage({ viewport: { width: 1280, height: 600 } });

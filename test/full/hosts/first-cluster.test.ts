@@ -75,11 +75,11 @@ async function expectWhole(label: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  // The hosts can only read this computer's cache.
+  // The hosts mount this computer's cache read-only, so the software file must exist before they start.
   const failure = await setUp(['--only', 'hosts', '--kubernetes-version', releaseBefore]);
   if (failure !== undefined) throw new Error(failure);
   const cached = (await readdir(cacheDir())).filter((name) => !/^(\.|logs|node-compile-cache)/.test(name));
-  // The command and the worker write files for their own user alone.
+  // The CLI and the worker write with umask 077, so the guide's user could not read their files.
   execFileSync('chmod', ['-R', 'a+rX', ...cached], { cwd: cacheDir() });
   const shared = {
     '/opt/clone': checkout,
