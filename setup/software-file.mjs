@@ -103,7 +103,7 @@ export async function writeSoftwareFile({ log, detail, ...wanted }) {
   });
   const work = await mkdtemp(join(cacheDir(), '.work-'));
   // The partial file is written in `folder`, because `rename` fails if `work` is on another file system.
-  const file = join(folder, '.partial');
+  const file = join(folder, '.partial.tgz');
   const software = softwareOf(wanted);
   const forKubernetes = async () => {
     const config = (await readFile(join(rootfs, containerdConfig), 'utf8')).replace('@PAUSE@', release.pause);

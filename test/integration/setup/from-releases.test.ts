@@ -1,5 +1,6 @@
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { beforeEach, expect, test } from 'vitest';
 import { releaseOf, versions } from '../../../api/versions.mjs';
 import { releaseBefore } from '../../../api/kubernetes-releases.mjs';
@@ -37,6 +38,15 @@ test("set-up provides the host's etcd for each Kubernetes version, because a bac
   const flags = [versions.kubernetes, releaseBefore].map((version) => `--kubernetes-version=${version}`);
   const { stdout } = await host.run(['--check', '--only', 'tools', ...flags]);
   expect(stdout.match(/(?<=etcd +)v\S+/g)).toEqual([releaseOf().etcd, releaseOf(releaseBefore).etcd]);
+});
+
+test('set-up writes a software file that hosts can unpack, and accepts it in its next run', async () => {
+  await release(['runc'], platformOf('linux'));
+  const flags = ['--only', 'hosts', '--runtime', `runc-${versions.runc}`];
+  expect(await host.run(flags)).toMatchObject({ code: 0 });
+  const [file = ''] = await readdir(join(host.cache, 'software'));
+  expect(gunzipSync(await readFile(join(host.cache, 'software', file))).toString()).toContain('opt/slipway/bin/runc');
+  expect(await host.run(['--check', ...flags])).toMatchObject({ code: 0 });
 });
 
 test("set-up downloads Go if the host's is too old, and ignores that one's GOROOT", async () => {
