@@ -4,9 +4,10 @@ import type { FleetView } from '../../domain/fleet/view-fleet.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { fleetQuery, fleetUpdate, fleetWorkflowId, type FleetAnswer } from '../../workflows/contracts/messages.ts';
 import { currentActor } from '../actor.ts';
-import { NotFoundError } from '../errors.ts';
+import { NotFoundError, onlyFor } from '../errors.ts';
 import { deliverUpdate, UPDATE_TIMEOUT_MS } from '../temporal/deliver-update.ts';
 import { translateFailure } from '../temporal/failures.ts';
+import { repeatQuery } from '../temporal/repeat-query.ts';
 import { hasWorker, runWorkflow } from '../temporal/run-workflow.ts';
 import { withDeadline, type TemporalSession } from '../temporal/session.ts';
 
@@ -52,12 +53,12 @@ export async function sendToFleet<Name extends FleetCommand>(
  * @throws NotFoundError
  */
 export async function fetchFleet(session: TemporalSession, name: string, after = 0): Promise<FleetView> {
-  const running = await withDeadline(session, () => session.openClient.getHandle(fleetWorkflowId(name)).query(fleetQuery, after)).catch(
-    (error: unknown) => {
-      const translated = translateFailure(error, { session, where: `fleet ${name}` });
-      if (!(translated instanceof NotFoundError)) throw translated;
-    },
-  );
+  const workflowId = fleetWorkflowId(name);
+  const running = await repeatQuery(session, {
+    workflowId,
+    send: () => session.openClient.getHandle(workflowId).query(fleetQuery, after),
+    explain: (error) => translateFailure(error, { session, where: `fleet ${name}` }),
+  }).catch(onlyFor(NotFoundError, () => undefined));
   if (running) return running;
   const { fleet, names = [] } = await runWorkflow(session, {
     type: 'readFleet',

@@ -3,38 +3,22 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
-import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
+import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { ClusterUnreadableError, NotFoundError, onlyFor, NoWorkerError, CliError, WorkerTooSlowError } from '../errors.ts';
+import { ClusterUnreadableError, NotFoundError, onlyFor, CliError, WorkerTooSlowError } from '../errors.ts';
 import { explainFailedQuery, noSingleCluster } from './cluster-failures.ts';
 import { translateFailure } from './failures.ts';
 import { withDeadline, type TemporalSession } from './session.ts';
-import { tooSlow } from './no-answer.ts';
+import { queryAttempts, repeatQuery } from './repeat-query.ts';
 
 /**
  * Fetches the state of a cluster from its workflow.
  * @throws NotFoundError if no such cluster is managed; ClusterUnreadableError if its workflow fails
  */
 export async function fetchCluster(session: TemporalSession, name: string, attempts = queryAttempts): Promise<ClusterState> {
-  for (let attempt = 1; ; attempt += 1) {
-    const askedAt = Date.now();
-    try {
-      return await withDeadline(session, () => session.openClient.getHandle(clusterWorkflowId(name)).query(clusterQuery));
-    } catch (error) {
-      const explained = await explainFailedQuery(session, name, error);
-      if (!(explained instanceof NoWorkerError) || !(await hasPolledSince(session, askedAt))) throw explained;
-      // The worker is there, but busy, as when it replays histories after its start.
-      if (attempt === attempts) throw tooSlow({ session, where: `workflow ${clusterWorkflowId(name)}` }, error);
-    }
-  }
-}
-
-const queryAttempts = 4;
-
-async function hasPolledSince(session: TemporalSession, time: number): Promise<boolean> {
-  const request = { namespace: session.target.namespace, taskQueue: { name: controlTaskQueue } };
-  const answer = await withDeadline(session, () => session.connection.workflowService.describeTaskQueue(request)).catch(() => undefined);
-  return answer?.pollers.some(({ lastAccessTime }) => Number(lastAccessTime?.seconds) * 1000 > time) === true;
+  const workflowId = clusterWorkflowId(name);
+  const send = () => session.openClient.getHandle(workflowId).query(clusterQuery);
+  return repeatQuery(session, { workflowId, send, attempts, explain: (error) => explainFailedQuery(session, name, error) });
 }
 
 /** Fetches the state of a cluster; undefined if no such cluster is managed. */

@@ -5,7 +5,7 @@ import type { SearchAttributePair } from '@temporalio/common';
 import { hasPolledLately } from '../../domain/state/serving-host.ts';
 import type * as workflows from '../../workflows/all.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
-import { isRead, readersWorkflowId, readQuery, readWorkflowId } from '../../workflows/contracts/reads.ts';
+import { isRead, readersWorkflowId, readQuery, readWorkflowId, type Read } from '../../workflows/contracts/reads.ts';
 import { clusterNameKey, startUnlisted } from '../../workflows/contracts/search-attributes.ts';
 import { currentActor, currentCaller } from '../actor.ts';
 import { localHome } from '../local/home.ts';
@@ -13,6 +13,7 @@ import { isRunning, readRecord } from '../local/process-record.ts';
 import { translateFailure } from './failures.ts';
 import { noWorker, type Attempt, unreachable } from './no-answer.ts';
 import { isDenied } from './refusal.ts';
+import { repeatQuery } from './repeat-query.ts';
 import { withDeadline, type TemporalSession, sinceMs } from './session.ts';
 
 const POLLER_CHECK_MS = 1_000;
@@ -86,7 +87,7 @@ export async function runWorkflow<Type extends WorkflowType>(
         );
     const handle = await starting.catch((error: unknown) => {
       if (!isRead(type) || !isDenied(error)) throw error;
-      return startAsReader<ResultOf<Type>>(session, type, input);
+      return startAsReader<ResultOf<Type>>(session, { type, input }, { ...attempt, session });
     });
     const result = withDeadline(session, () => session.connection.withAbortSignal(abort.signal, () => handle.result()), timeoutMs + 5_000);
     // A change that a worker has begun waits for the next worker, because ending it would leave it half done.
@@ -107,10 +108,14 @@ export async function runWorkflow<Type extends WorkflowType>(
 }
 
 /** Asks a worker to start a read-only workflow on behalf of a user whom Temporal does not allow to start workflows (ADR 30). */
-async function startAsReader<Result>(session: TemporalSession, type: WorkflowType, input: unknown) {
+async function startAsReader<Result>(session: TemporalSession, { type, input }: Pick<Read, 'type' | 'input'>, attempt: Attempt) {
   session.reporter.trace('this user may not start workflows in Temporal, so a worker starts the workflow instead');
   const read = { nonce: randomBytes(8).toString('hex'), type, input, actor: currentActor() };
-  await withDeadline(session, () => session.client.getHandle(readersWorkflowId).query(readQuery, read));
+  await repeatQuery(session, {
+    workflowId: readersWorkflowId,
+    send: () => session.client.getHandle(readersWorkflowId).query(readQuery, read),
+    explain: (error) => translateFailure(error, attempt),
+  });
   return session.client.getHandle<() => Promise<Result>>(readWorkflowId(read));
 }
 

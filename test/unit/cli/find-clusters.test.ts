@@ -3,6 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { endUnreadable } from '../../../cli/commands/adopt.ts';
 import { findPresentViews, findViews, nameOfView } from '../../../cli/get/find-views.ts';
 import { findMachineCluster } from '../../../cli/machine/machine-reference.ts';
+import { fetchFleet } from '../../../client/fleet/ask-fleet.ts';
 import { fetchCluster, findClusters, listClusters, findOwnerCluster } from '../../../client/temporal/clusters.ts';
 import type { TemporalSession } from '../../../client/temporal/session.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
@@ -105,6 +106,13 @@ describe('a cluster whose workflow task keeps failing', () => {
   test('a cluster whose workflow task keeps failing does not prevent listing the other clusters', async () => {
     expect(await listClusters(sessionWith({ one: named('one'), two: late }, 10))).toHaveLength(1);
   });
+});
+
+test("a fleet's query is repeated if it times out although a worker polls, as after the worker's restart", async () => {
+  const late = Object.assign(new Error('DEADLINE_EXCEEDED'), { code: 4 });
+  const query = vi.fn<() => Promise<unknown>>().mockRejectedValueOnce(late).mockResolvedValue({ name: 'all' });
+  const session = Object.assign(sessionWith({}), { openClient: { getHandle: () => ({ query }) } });
+  expect(await fetchFleet(session, 'all')).toEqual({ name: 'all' });
 });
 
 describe('idle clusters', () => {
