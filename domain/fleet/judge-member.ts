@@ -9,7 +9,7 @@ import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts'
 import { describePause } from '../state/pause-cluster.ts';
 import { isRemediationAhead } from '../remediation/decide-remediation.ts';
 import { clusterConditions } from '../status/cluster-conditions.ts';
-import type { MemberProgress } from './fleet-state.ts';
+import { newestChange, type Member, type MemberProgress } from './fleet-state.ts';
 import { hasSpecification } from '../commands/apply.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { findDesired, ownersIn } from '../state/owner.ts';
@@ -29,6 +29,14 @@ export type Verdict = { readonly reasons: readonly string[] } & (
 
 /** What a fleet has given a cluster: the hash of its specification, and the replicas that the manifest sets, by `replicasField`. */
 export type Expected = { readonly specification?: string; readonly replicas?: Readonly<Record<string, number>> };
+
+/** Returns what a cluster must still have. Undefined: it has not accepted its change yet. */
+export function expectedOf(member: Member): Expected | undefined {
+  const { specification, isOvertaken } = member;
+  if (specification === undefined) return undefined;
+  const sent = isOvertaken === true ? undefined : newestChange(member);
+  return { specification, ...(sent && { replicas: replicasOf(sent.desired) }) };
+}
 
 /** Returns the replicas that a manifest sets. */
 export function replicasOf(manifest: DesiredCluster): NonNullable<Expected['replicas']> {

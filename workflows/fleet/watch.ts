@@ -7,7 +7,7 @@ import { recordReport, type WatchResult } from '../../domain/fleet/record-progre
 import { watching } from '../contracts/activity-options.ts';
 import { summaryLine } from '../details/markdown.ts';
 import type { FleetInbox } from './fleet-inbox.ts';
-import { replicasOf } from '../../domain/fleet/judge-member.ts';
+import { expectedOf } from '../../domain/fleet/judge-member.ts';
 
 /** Waits for news about clusters. */
 export function watch(
@@ -28,11 +28,10 @@ export function watch(
       reasons: member.reasons,
       ...defined({ deadline: member.deadline }),
     }));
-  const sent = members.flatMap(({ identity, specification, change, isOvertaken }) =>
-    specification === undefined
-      ? []
-      : [[identity.name, { specification, ...(change && !isOvertaken && { replicas: replicasOf(change.desired) }) }] as const],
-  );
+  const sent = members.flatMap((member) => {
+    const expected = expectedOf(member);
+    return expected === undefined ? [] : [[member.identity.name, expected] as const];
+  });
   const isTimed = (soakEnd ?? 0) > 0 || others.some(({ deadline }) => deadline !== undefined);
   const timed = isTimed ? { fleet, seenAt: Math.max(watchedSince ?? 0, ...members.map((member) => member.since)) } : undefined;
   return watchMembers({ since, healthy, others, expected: Object.fromEntries(sent), ...defined({ soakEnd, watchedSince, timed }) });

@@ -75,6 +75,15 @@ test.concurrent.for<readonly [string, Opening, ...Line[]]>([
     ['undo all'],
   ],
   [
+    'a fleet goes on after a revert of replicas that it had not sent yet',
+    { ...fleet, fleet: 'soak' },
+    ['pause', 11],
+    ['apply production alone', 9],
+    ['apply unchanged', 7],
+    ['resize the control plane', 2],
+    ['revert', 4],
+  ],
+  [
     'an abort leaves no worker waiting for a newer control plane',
     { isWindowClosed: true },
     ['upgrade'],

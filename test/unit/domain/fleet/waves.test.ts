@@ -4,6 +4,7 @@ import type { Wave } from '../../../../api/fleet.ts';
 import { decideFleet } from '../../../../domain/fleet/decide-fleet.ts';
 import { fleetCommands, type FleetDecision } from '../../../../domain/fleet/fleet-commands.ts';
 import { currentWave, membersOf, type FleetState, type MemberPhase } from '../../../../domain/fleet/fleet-state.ts';
+import { expectedOf } from '../../../../domain/fleet/judge-member.ts';
 import { noticeToSend, passWave, recordGap, recordReport, recordSending } from '../../../../domain/fleet/record-progress.ts';
 import { viewFleet } from '../../../../domain/fleet/view-fleet.ts';
 import { desired, now } from '../support/clusters.ts';
@@ -120,6 +121,14 @@ describe("a fleet's next step", () => {
     ['later waves without a change are skipped', passWave(applied(undefined, 'a'), now), 'finish'],
     ['a change that is taken back before its turn is dropped', applied(second, ''), 'finish'],
   ])('%s', ([, state, step]) => expect(next(state)).toBe(step));
+});
+
+test('a cluster is not expected to have the replicas of a change that was taken back before it was sent', () => {
+  const members = names.map((name) => ({ identity: { name, uid: name, installation: 'here' }, manifest: 'first', specification: name }));
+  const reverted = accepted(fleetCommands.apply(overtaken, { actor, onFailure: 'block', fleet: { name: 'shop', waves }, members }, now));
+  const expectedOfB = (state: FleetState) => membersOf(state).map(expectedOf)[1];
+  expect(expectedOfB(begun)).toHaveProperty('replicas');
+  expect(expectedOfB(reverted)).toEqual({ specification: 'b' });
 });
 
 test('only the wave that waits can be approved', () => {
