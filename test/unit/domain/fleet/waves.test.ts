@@ -126,9 +126,9 @@ describe("a fleet's next step", () => {
 test('a cluster is not expected to have the replicas of a change that was taken back before it was sent', () => {
   const members = names.map((name) => ({ identity: { name, uid: name, installation: 'here' }, manifest: 'first', specification: name }));
   const reverted = accepted(fleetCommands.apply(overtaken, { actor, onFailure: 'block', fleet: { name: 'shop', waves }, members }, now));
-  const expectedOfB = (state: FleetState) => membersOf(state).map(expectedOf)[1];
-  expect(expectedOfB(begun)).toHaveProperty('replicas');
-  expect(expectedOfB(reverted)).toEqual({ specification: 'b' });
+  const [sent, takenBack] = [begun, reverted].map((state) => membersOf(state).map(expectedOf)[1]);
+  expect(sent).toHaveProperty('replicas');
+  expect(takenBack).toEqual({ specification: 'b' });
 });
 
 test('only the wave that waits can be approved', () => {
