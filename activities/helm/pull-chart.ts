@@ -69,9 +69,9 @@ async function pullAnew(withHelm: WithHelm, source: ChartSource, cancelled: Abor
     ...(caCertificates === undefined ? [] : ['--ca-file=ca.crt']),
     ...(insecure === true ? ['--insecure-skip-tls-verify'] : []),
   ];
-  const timeout = AbortSignal.timeout(timeoutMs);
-  const signal = AbortSignal.any([cancelled, timeout]);
   const pull = async ({ path, run }: HelmFolder): Promise<PulledChart> => {
+    // The time counts only from here, because set-up may have needed minutes to install helm.
+    const signal = AbortSignal.any([cancelled, AbortSignal.timeout(timeoutMs)]);
     const indexFile = join(path, 'repository-index.yaml');
     const fetchIndex = () => run(['repo', 'update', ...config], signal).then(() => readFile(indexFile), explainUpdate);
     if (!isOci) await writeFile(indexFile, await share(indexes, repositoryKey(source), fetchIndex));
@@ -86,8 +86,7 @@ async function pullAnew(withHelm: WithHelm, source: ChartSource, cancelled: Abor
     return { version: metadata.version, ...defined({ kubeVersion: metadata.kubeVersion }), archive: await readFile(join(path, name)) };
   };
   return withHelm(files, pull, variables).catch((error: unknown) => {
-    // A shared index fails with the timeout of the download that began it.
-    const isLate = timeout.aborted || (error instanceof DOMException && error.name === 'TimeoutError');
+    const isLate = error instanceof DOMException && error.name === 'TimeoutError';
     throw isLate ? new HelmFailedError(`the download has not ended within ${timeoutMs / 1000} s`) : error;
   });
 }

@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { fetchCharts } from '../../../activities/helm/fetch-charts.ts';
 import { hideValues } from '../../../activities/helm/hide-values.ts';
 import { pullChart } from '../../../activities/helm/pull-chart.ts';
@@ -85,6 +85,17 @@ test.for(['url', 'ociUrl'] as const)("helm trusts the cluster's CA without varia
   const source = { fetchId: randomUUID(), repoURL: guarded[address], chartName: 'probe', login, trusted: guarded.certificate };
   const pulled = await pullChart((files, work) => withHelm(files, work), source, new AbortController().signal);
   expect(pulled.version).toBe('1.1.0');
+});
+
+test('the time that set-up needs for helm does not count against the download of a chart', async () => {
+  using timeouts = vi.spyOn(AbortSignal, 'timeout');
+  const findAfterSetUp = async (): Promise<string> => {
+    expect(timeouts).not.toHaveBeenCalled();
+    return findHelm();
+  };
+  const source = { fetchId: randomUUID(), repoURL: open.url, chartName: 'probe' };
+  await pullChart(createHelmRunner(findAfterSetUp), source, new AbortController().signal);
+  expect(timeouts).toHaveBeenCalledWith(120_000);
 });
 
 test('within one command, a cluster without a login does not get the chart of one that has it', async () => {
