@@ -3,7 +3,7 @@
 set -o errexit -o nounset -o pipefail
 cd "$1"
 
-packages=systemd-sysv,udev,dbus,openssh-server,sudo,procps,kmod,iproute2,iptables,curl,linux-image-cloud-amd64
+packages=systemd-sysv,udev,dbus,openssh-server,sudo,procps,kmod,iproute2,iptables,nftables,curl,linux-image-cloud-amd64
 packages+=,cloud-init,cloud-guest-utils,ifupdown,qemu-guest-agent,grub-pc-bin
 mmdebstrap --variant=minbase --dpkgopt=force-unsafe-io --include="$packages" "$2" root
 rm -f root/etc/apt/sources.list root/etc/apt/sources.list.d/* root/etc/ssh/ssh_host_*

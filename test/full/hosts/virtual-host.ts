@@ -17,7 +17,7 @@ import type { TestHosts } from './test-hosts.ts';
 const execute = promisify(execFile);
 const recipe = fileURLToPath(new URL('virtual-host-image.sh', import.meta.url));
 const ofServers = ['udev', 'apparmor', 'unattended-upgrades', 'needrestart'];
-const ofEveryHost = ['systemd-sysv', 'udev', 'dbus', 'openssh-server', 'sudo', 'procps', 'kmod', 'iproute2', 'iptables', 'curl'];
+const ofEveryHost = 'systemd-sysv udev dbus openssh-server sudo procps kmod iproute2 iptables nftables curl'.split(' ');
 /** What differs by architecture. The arm64 host has no container runtime, and few packages, because an emulator installs them. */
 const kinds = {
   amd64: {
