@@ -1,6 +1,6 @@
 import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { controlPlanesOf, hasJoined, isStaying, type Machine, mayHaveJoined, isUntouched, ownHostLast } from '../state/machine.ts';
+import { controlPlanesOf, hasJoined, isStaying, type Machine, mayHaveJoined, ownHostLast } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, type PlannedSurge, type WantedStep } from '../state/plan-parts.ts';
 import { type Wait, isPostponed } from '../state/wait.ts';
@@ -75,11 +75,11 @@ export function templateWhileHeld(state: ClusterState): HeldTemplate | undefined
 export type HeldTemplate = MachineTemplate & Pick<Machine, 'infrastructure' | 'parts'>;
 
 /**
- * True if a control-plane Machine has not begun to join, and its version differs from that of new control planes. `kubeadm join` takes the
+ * True if a control-plane Machine has not joined, and its version differs from that of new control planes. `kubeadm join` takes the
  * version from the uploaded configuration and would fail, so the planner replaces this Machine even while the rollout is held.
  */
 export function canNoLongerJoin(state: ClusterState, machine: Machine): boolean {
-  return isUntouched(machine) && machine.version !== (templateWhileHeld(state) ?? wantedTemplates(state).controlPlane).version;
+  return !mayHaveJoined(machine) && machine.version !== (templateWhileHeld(state) ?? wantedTemplates(state).controlPlane).version;
 }
 
 /**

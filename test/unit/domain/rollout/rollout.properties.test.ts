@@ -99,6 +99,13 @@ describe('regressions that random rollouts have found', () => {
     expect(endsWhole(cluster, { kind: 'replace', pick: 0 }, ...ends(0, 0, 0), { kind: 'blocked', pick: 0 }, newImage)).toBe(true);
   });
 
+  test('a half-joined control plane is replaced if an upgrade has uploaded its configuration and was cancelled (seed 1674468409)', () => {
+    const cluster = { controlPlanes: 3, pools: [empty], surge: 0 } as const;
+    const halfJoined = [{ kind: 'replace', pick: 0 }, ...ends(0, 0, 0), { kind: 'blocked', pick: 0 }] as const;
+    const events = [...halfJoined, upgrade, ...ends(0), { kind: 'cancel', pick: 0 }, { kind: 'retry' }, ...ends(0, 0)] as const;
+    expect([...findBroken(cluster, events, 0)]).toEqual([]);
+  });
+
   test('a cancelled upgrade can still finish after a Machine replacement, a pause and an image change (seed 534454540)', () => {
     const cluster = { controlPlanes: 1, pools: [{ ...empty, replicas: 1 }], surge: 0 } as const;
     const resumed = [upgrade, { kind: 'cancel', pick: 0 }, { kind: 'replace', pick: 1 }] as const;
