@@ -56,6 +56,9 @@ function remediateUnhealthy(state: ClusterState, machine: Machine, now: number):
   return underWay === undefined ? state : replaceRemediation(state, underWay, { ...underWay, waitsFor: decision.reasons });
 }
 
+/** Limits the size of the cluster's state, because a Machine whose replacement is held gets a restart every hour, perhaps for months. */
+const keptAttempts = 10;
+
 type Attempt = {
   readonly machine: Machine;
   readonly rung: RemediationAction;
@@ -78,7 +81,7 @@ function startAction(state: ClusterState, { machine, rung, signal, reasons, aske
   const underWay = remediationOf(state, name);
   if (underWay !== undefined) {
     const { waitsFor: _before, ...rest } = underWay;
-    const next = replaceRemediation(state, underWay, { ...rest, ...progress, tried: [...rest.tried, tried] });
+    const next = replaceRemediation(state, underWay, { ...rest, ...progress, tried: [...rest.tried, tried].slice(-keptAttempts) });
     return rung === 'restart' ? next : markToGo(next, name, deletion);
   }
   const scope = [{ ...ownerOf(machine), machine: name }];

@@ -156,6 +156,14 @@ function callForNothingShort({ calls }: FailingWorld): void {
   expect(short.map(({ kind, subject }) => `${kind} ${subject}`)).toEqual([]);
 }
 
+test('a remediation that is held for weeks remembers only its last ten restarts', () => {
+  const dead = { fault: 'dead', pick: 3 } as const;
+  const broken = breakFor(breakFor(failingWorld(3, 5, { remediation: checked(1, poolOwner) }), dead), dead);
+  const { state, now } = passTime(broken, 14 * 24 * hour, beside);
+  expect(state.remediations?.map(({ tried }) => tried.length)).toEqual([10, 10]);
+  expect(state.remediations?.[0]?.tried.at(-1)?.at).toBeGreaterThan(now - 7 * hour);
+});
+
 test('remediation does not restart a running control plane if etcd would lose its majority', () => {
   const { state } = failingWorld(3, 0);
   const [first, second] = state.machines;

@@ -15,6 +15,7 @@ import { nextRemediation } from '../../../../../domain/remediation/decide-remedi
 import type { ClusterState } from '../../../../../domain/state/cluster-state.ts';
 import { hasJoined, type Machine } from '../../../../../domain/state/machine.ts';
 import type { Notice } from '../../../../../domain/state/notice.ts';
+import { remediationOf } from '../../../../../domain/state/remediation.ts';
 import { unfinishedOperations } from '../../../../../domain/state/operations-of.ts';
 import type { PlannedStep } from '../../../../../domain/state/plan-parts.ts';
 import type { Step, StepKind, StepOutcome, PhaseRecord } from '../../../../../domain/state/step.ts';
@@ -111,10 +112,14 @@ export function mendAll(world: FailingWorld, check: Check): FailingWorld {
     world.state,
   );
   const resumed = passTime({ ...world, state, fates: ['joins'] }, 60 * minute, check);
-  return [...resumed.faults.keys()].reduce((before, machine) => {
+  const ask = (before: FailingWorld, machine: string): FailingWorld => {
     const decision = remediate(before.state, { machine, actor }, before.now);
     return resultOf(decision) === 'started' ? passTime({ ...before, state: accepted(decision) }, 60 * minute, check) : before;
-  }, resumed);
+  };
+  // A request only attaches to an automatic restart that is running, so the person waits for its end.
+  const afterRestart = (before: FailingWorld, machine: string): FailingWorld =>
+    remediationOf(before.state, machine)?.phase === 'Restarting' ? passTime(before, 2 * minute, check) : before;
+  return [...resumed.faults.keys()].reduce((before, machine) => ask(afterRestart(before, machine), machine), resumed);
 }
 
 /** Lets `ms` milliseconds pass, with health checks whenever something can change. */
