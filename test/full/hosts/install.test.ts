@@ -77,7 +77,7 @@ describe('packages that a host lacks', () => {
     const ownSources = 'find /etc/apt -type f -exec sha256sum {} + | sort -k 2';
     const before = await inHost(ownSources);
     const otherKey = readSigningKey(await readFile(new URL('../../fixtures/packages-key.asc', import.meta.url), 'utf8')) ?? '';
-    await expect(install({ ...signed(), signingKey: otherKey })).rejects.toThrow(/installing curl from http:[^]*is not signed/);
+    await expect(install({ ...signed(), signingKey: otherKey })).rejects.toThrow(/installing curl from http:.*GPG error/);
     await install(signed());
     await expectInstalled();
     expect(await inHost(ownSources)).toBe(before);
