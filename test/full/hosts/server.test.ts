@@ -95,7 +95,7 @@ test("creating a cluster on SSH hosts shows apt's last error lines if apt fails,
   await vm.run('cp /usr/bin/curl /root; dpkg --purge curl');
   expect(await vm.run('modprobe nf_conntrack').then(readConntrackSize)).not.toBe('131072');
   const create = installed().start(['apply', '-f', pathOf('lab.yaml'), '--yes']);
-  await expect.poll(create.story).toMatch(/installing curl failed with exit code 100: E: .*curl/);
+  await expect.poll(create.story).toMatch(/installing curl failed with exit code 1: E: .*curl/);
   await vm.run('mv /root/curl /usr/bin');
   const { code, stderr } = await create.ended;
   expect(code === 0 ? '' : stderr).toBe('');
