@@ -64,6 +64,8 @@ export type HostFacts = {
   };
   /** Those of `hostTools` and `machineTools` that the host lacks. */
   readonly missingTools: readonly string[];
+  /** Set if the host lacks nft, which only a cluster with a firewall or with kube-proxy's mode nftables needs. */
+  readonly lacksNft?: true;
   /** True if a firewall drops incoming packets by default. */
   readonly firewall: boolean;
   /** Set if the host has the firewall of its cluster. */
@@ -138,6 +140,7 @@ export function parseHostFacts(
       ...defined({ server: text('cluster-server').replaceAll(/["']/g, '') || undefined }),
     },
     missingTools: all('missing-tool'),
+    ...(text('nft') === 'missing' && { lacksNft: true }),
     firewall: text('firewall') === 'drops',
     ...(text('trial') !== '' && { failedTrials: Object.fromEntries(all('trial').map(splitOnce)) }),
     ...(text('apparmor') === 'yes' && { hasAppArmor: true }),

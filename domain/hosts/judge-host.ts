@@ -117,9 +117,18 @@ function* judgeAppArmor({ system, hasAppArmor }: HostFacts): Iterable<HostFindin
 }
 
 /** Reports the missing tools that Slipway will not install itself. */
-function* judgeTools({ missingTools, packageManager, isImmutable, image }: HostFacts, { packageRepository }: Host): Iterable<HostFinding> {
+function* judgeTools(facts: HostFacts, { packageRepository }: Host): Iterable<HostFinding> {
+  const { missingTools, lacksNft, packageManager, isImmutable, image } = facts;
   if (image?.hasKexec === false) yield warn('tools', 'it lacks kexec, so Slipway cannot update its image', 'Add kexec-tools to the image.');
   const system = findSystem(packageManager);
+  const canInstall = system !== undefined && (packageRepository === undefined || system.installFrom !== undefined);
+  if (lacksNft === true && !canInstall) {
+    yield warn(
+      'tools',
+      'it lacks nft, which the firewall of a new cluster needs, and Slipway cannot install it',
+      "Add nftables to the host, or set firewall: false in the cluster's ClusterSafeguards.",
+    );
+  }
   if (system === undefined) {
     if (missingTools.length === 0) return;
     const lacks = `it lacks ${missingTools.join(', ')}`;
@@ -128,7 +137,6 @@ function* judgeTools({ missingTools, packageManager, isImmutable, image }: HostF
       : fail('tools', `${lacks}, and has no ${packageManagers}`, 'Install these tools on the host.');
     return;
   }
-  const canInstall = packageRepository === undefined || system.installFrom !== undefined;
   if (!canInstall) {
     yield warn(
       'tools',

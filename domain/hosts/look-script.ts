@@ -53,6 +53,7 @@ for folder in /opt/slipway /opt/cni; do
 done
 ${sayImage}
 ! has kexec || say kexec yes
+has nft || say nft missing
 [ ! -d /run/systemd/system ] || say systemd "$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')"
 say architecture "$(uname -m)"
 say word-bits "$(getconf LONG_BIT 2>/dev/null)"

@@ -40,7 +40,10 @@ test("a cluster runs behind firewalld after host check's remedies, on Debian 13 
   expect([openPorts, trustPods]).toEqual([expect.stringContaining('--zone=public'), expect.stringContaining('--zone=trusted')]);
   const onAll = (script: string) => Promise.all(lent.hosts.map(({ name }) => readInside(name, script)));
   await onAll(openPorts);
-  await installation.succeed(['host', 'check', '--all']);
+  const foreign = lent.hosts[0]?.name ?? '';
+  await readInside(foreign, 'mv /usr/sbin/nft /root');
+  expect(await installation.succeed(['host', 'check', '--all'])).toContain('it lacks nft');
+  await readInside(foreign, 'mv /root/nft /usr/sbin');
 
   await writeFile(
     manifest,

@@ -59,6 +59,14 @@ describe('the tools of a host', () => {
     ]);
   });
 
+  test('a host without nft gets a warning only if Slipway cannot install it', () => {
+    const { packageManager: _none, ...facts } = { ...good, lacksNft: true } as const;
+    expect(judgeHost({ host, facts: { ...good, ...facts }, installation, others: [] })).toEqual([]);
+    expect(judgeHost({ host, facts, installation, others: [] })).toMatchObject([
+      { severity: 'warning', next: expect.stringContaining('firewall: false') },
+    ]);
+  });
+
   test('a tool that an immutable host lacks must be added to its image', () => {
     const { packageManager: _none, ...facts } = { ...good, isImmutable: true, missingTools: ['tar'] } as const;
     expect(judgeHost({ host, facts, installation, others: [] })).toMatchObject([
