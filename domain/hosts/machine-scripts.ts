@@ -110,13 +110,14 @@ config=$(kube get configmap kubelet-config -o 'jsonpath={.data.kubelet}')
   echo '    serverTLSBootstrap: true'
 } | kube patch configmap kubelet-config --patch-file /dev/stdin`;
 
+/** Removes the cluster's key, and the keys that `lendKeyScript` has left. */
 function revokeClusterKey(user: string): string {
   return `if [ -s ${clusterKeyPath} ]; then
 ${withKeysFile(user)}
 if [ -e "$keys" ]; then
   exec 8<"$home/.ssh"; flock 8
   grep -vxFf ${clusterKeyPath} "$keys" >"$keys.slipway" || [ $? -eq 1 ]
-  cat "$keys.slipway" >"$keys"
+  sed '/ slipway-until-[0-9]*$/d' "$keys.slipway" >"$keys"
   rm -f "$keys.slipway"
 fi
 rm -f ${clusterKeyPath}
