@@ -13,7 +13,7 @@ import { startMirror } from '../../integration/setup/support/mirror.ts';
 import { publish } from '../../integration/setup/support/release-sites.ts';
 import { startSecondEngine } from '../second-engine.ts';
 
-export const allProjects = ['go', 'temporal', 'kubernetes', 'etcd', 'coredns', 'containerd', 'runc', 'cni-plugins'];
+export const allProjects = ['go', 'temporal', 'kubernetes', 'etcd', 'coredns', 'containerd', 'runc', 'crictl', 'cni-plugins'];
 
 /** All that the user finds on PATH, beside Node.js. */
 const programs = ['docker', 'sh', 'tar', 'gzip'];

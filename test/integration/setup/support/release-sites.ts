@@ -53,6 +53,14 @@ function listReleases(platform: string): Readonly<Record<string, readonly Releas
       },
     ],
     runc: [{ path: `${github('opencontainers/runc', versions.runc)}/runc.${arch}`, sums: 'runc.sha256sum' }],
+    crictl: [
+      {
+        path: `${github('kubernetes-sigs/cri-tools', versions.crictl)}/crictl-${versions.crictl}-${platform}.tar.gz`,
+        sums: '.sha256',
+        isBare: true,
+        members: ['crictl'],
+      },
+    ],
     'cni-plugins': [
       {
         path: `${github('containernetworking/plugins', versions.cniPlugins)}/cni-plugins-${platform}-${versions.cniPlugins}.tgz`,
