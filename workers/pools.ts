@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { WorkflowClient } from '@temporalio/client';
 import type { Pools } from '../activities/provisioner/pools.ts';
+import { cancelCallsOn } from '../activities/temporal/cancel-calls.ts';
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
 
 /** Starts the workflow of a pool that has a provisioner, unless it runs. */
@@ -26,7 +27,7 @@ export async function keepPoolsStarted({ client, pools, signal, failed }: Deps):
   while (!signal.aborted) {
     await pools
       .list()
-      .then((all) => client.withAbortSignal(signal, () => Promise.all(all.map(({ name }) => startPool(client, name)))))
+      .then((all) => cancelCallsOn(client, signal, () => Promise.all(all.map(({ name }) => startPool(client, name)))))
       .catch((error: unknown) => signal.aborted || failed(error));
     await delay(60_000, undefined, { signal }).catch(() => undefined);
   }

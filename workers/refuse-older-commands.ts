@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
+import { cancelCallsOn } from '../activities/temporal/cancel-calls.ts';
 import { hasPolledLately } from '../domain/state/serving-host.ts';
 import packageJson from '../package.json' with { type: 'json' };
 import { workflowGeneration, workflowTypes } from '../workflows/contracts/contracts.ts';
@@ -67,7 +68,7 @@ export function refuseNext(client: Client, queue: string, signal: AbortSignal): 
     await workflowService.respondWorkflowTaskCompleted({ namespace, identity: refuserIdentity, taskToken: task.taskToken, commands });
     return 'refused';
   };
-  return client.withAbortSignal(signal, () => client.withDeadline(Date.now() + pollMs, refuse));
+  return cancelCallsOn(client, signal, () => client.withDeadline(Date.now() + pollMs, refuse));
 }
 
 /** True if a command has started the task's workflow, which it does with a time limit, and no worker has begun it. */

@@ -3,6 +3,7 @@ import { Client } from '@temporalio/client';
 import type { UntypedActivities } from '@temporalio/common';
 import { Runtime, type Worker, type WorkerOptions } from '@temporalio/worker';
 import { receiveAlerts } from '../activities/alerts/alert-receiver.ts';
+import { cancelCallsOn } from '../activities/temporal/cancel-calls.ts';
 import { keepWatching, listenForEnds } from '../activities/watch/watch-control-planes.ts';
 import { payloadConverter } from '../api/encrypted-payloads.ts';
 import { workflowGeneration } from '../workflows/contracts/contracts.ts';
@@ -94,13 +95,13 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const counting = config.metricsAddress === undefined ? undefined : countClusters(client.workflow, createDrillRecords(store), signal);
   await removeLeftScratch().catch(warnOf('the data of backups that were open could not be removed'));
   // Aborts the health checks' workflow queries at shutdown, because the stopped Temporal workers would never answer them.
-  const watching = client.withAbortSignal(signal, () =>
-    keepWatching(watch, { signal, failed: warnOf('control planes could not be watched') }),
-  );
+  const inRound = (work: () => Promise<void>) => cancelCallsOn(client, signal, work);
+  const look = () => inRound(() => watch.look(signal));
+  const watching = keepWatching({ look }, { signal, failed: warnOf('control planes could not be watched') });
   const listening = activities.ends.map((ends) =>
     listenForEnds(watch, { ends, signal, failed: warnOf('Docker events are unavailable; stopped machines are found by polling') }),
   );
-  const continuing = client.withAbortSignal(signal, () => keepContinuing(signal));
+  const continuing = keepContinuing(signal, inRound);
   const tending = activities.maintainHosts(signal);
   const rotating = keepRotatingLogs(join(slipwayHome(env), 'logs'), { signal, failed: warnOf('a log could not be rotated') });
   const refusing = refuseOlderCommands(client, { signal, failed: warnOf('commands of older versions cannot be told to upgrade') });

@@ -199,12 +199,12 @@ export function createWorkflowKeeper(deps: Deps) {
 
     listUnmanaged,
 
-    /** Makes the first round, and returns a function that makes further ones until its signal aborts. */
-    async start(): Promise<(signal: AbortSignal) => Promise<void>> {
+    /** Makes the first round, and returns a function that makes further ones, each inside `inRound`, until its signal aborts. */
+    async start(): Promise<(signal: AbortSignal, inRound: (round: () => Promise<void>) => Promise<void>) => Promise<void>> {
       isRunning = true;
       await tryRound();
-      return async (signal) => {
-        while (await delay(everyMs, true, { signal }).catch(() => false)) await tryRound();
+      return async (signal, inRound) => {
+        while (await delay(everyMs, true, { signal }).catch(() => false)) await inRound(tryRound);
         isRunning = false;
       };
     },

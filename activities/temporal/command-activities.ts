@@ -1,6 +1,7 @@
 import { Context } from '@temporalio/activity';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { currentWorkflow, cancellationSignal } from '../runtime/progress.ts';
+import { cancelCallsOn } from './cancel-calls.ts';
 import { sendCommand, type SentCommand } from './send-command.ts';
 
 /** Lets workflows send commands to clusters. A workflow cannot send an update itself. */
@@ -9,7 +10,7 @@ export function createCommandActivities(temporal: Parameters<typeof sendCommand>
     async sendCommand(sent: SentCommand): Promise<CommandAccepted> {
       // All attempts have the same ID, so the cluster carries out the command once.
       const updateId = `${currentWorkflow().runId}/${Context.current().info.activityId}`;
-      return temporal.client.withAbortSignal(cancellationSignal(), () => sendCommand(temporal, { ...sent, updateId }));
+      return cancelCallsOn(temporal.client, cancellationSignal(), () => sendCommand(temporal, { ...sent, updateId }));
     },
   };
 }

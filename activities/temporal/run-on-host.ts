@@ -3,6 +3,7 @@ import { WorkflowFailedError, type Client } from '@temporalio/client';
 import { ActivityFailure, ApplicationFailure, TimeoutFailure, TimeoutType, type SearchAttributePair } from '@temporalio/common';
 import { hasPolledLately } from '../../domain/state/serving-host.ts';
 import { FinalError } from '../runtime/final-error.ts';
+import { cancelCallsOn } from './cancel-calls.ts';
 
 /** No Temporal worker on the provider host started the activity in time. */
 export class HostAwayError extends FinalError {
@@ -57,7 +58,7 @@ export function createRunOnHost(
       });
     const handle = await start.unlisted(begin);
     try {
-      return await client.withAbortSignal(signal, () => handle.result());
+      return await cancelCallsOn(client, signal, () => handle.result());
     } catch (error) {
       if (error instanceof WorkflowFailedError) throw translate(call.host, error.cause);
       // Ignores a failure to terminate the workflow, because its timeout ends it anyway.

@@ -148,7 +148,7 @@ type Loop = { readonly signal: AbortSignal; readonly failed: (reason: string) =>
 type MachineEnds = (signal: AbortSignal) => AsyncIterable<Pick<ClusterIdentity, 'name' | 'uid'>>;
 
 /** Checks all clusters periodically until the signal aborts. */
-export async function keepWatching(watch: ControlPlaneWatch, { signal, failed }: Loop): Promise<void> {
+export async function keepWatching(watch: Pick<ControlPlaneWatch, 'look'>, { signal, failed }: Loop): Promise<void> {
   while (!signal.aborted) {
     await watch.look(signal).catch((error: unknown) => failed(describe(error)));
     // An abort ends the delay early, and the loop's condition then ends the loop.
