@@ -10,6 +10,8 @@ const slowest = [
   'test/e2e/secrets',
   'test/e2e/in-memory',
   'test/workflow/blocked',
+  'test/workflow/adopt',
+  'test/workflow/fleet',
   'test/workflow/scale',
   'test/workflow/remediation',
   'test/workflow/backups',

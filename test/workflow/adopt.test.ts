@@ -6,6 +6,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { findWaits } from '../../domain/status/waits.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import { isFull } from '../how-many.ts';
 import { operationOf } from './cluster-fixture.ts';
 import { simulatedDesired, twoPools, withChangedPools, type SimulatedWorld } from './simulated-world.ts';
 import { useClusters } from './use-clusters.ts';
@@ -79,7 +80,7 @@ test('a workflow with an older state answers no command from it, and is replaced
   await remove('behind');
 });
 
-test.for(['store', 'whole home'])(
+test.for(isFull ? ['store', 'whole home'] : ['whole home'])(
   'a cluster that is ahead of an older %s waits for an adoption, and keeps its Machines',
   async (copied) => {
     await using world = await startSimulation();

@@ -3,7 +3,6 @@ import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { operationOf } from './cluster-fixture.ts';
 import { simulatedDesired } from './simulated-world.ts';
 import { useClusters } from './use-clusters.ts';
-import { findWaits } from '../../domain/status/waits.ts';
 
 const { ask, startSimulation, send, until, untilEnded } = useClusters();
 
@@ -44,26 +43,6 @@ test('a recovery after a lost quorum restores the backup, drops later writes, an
   const workers = machines.filter(({ role }) => role === 'worker').map(({ name }) => name);
   expect(state.machines.map(({ name }) => name)).toEqual(expect.arrayContaining(workers));
   await world.write(uid, 'afterwards');
-});
-
-test('a recovery that is cancelled after its restore is continued, and keeps what was written since', async () => {
-  await using world = await startSimulation(50);
-  const created = await world.create(simulatedDesired('sim-on', 3, 0));
-  const { uid } = created.identity;
-  await ask(workflowTypes.backup, { cluster: 'sim-on', origin: 'manual', actor: 'tester' });
-  const checked = await ask('checkBackup', { cluster: 'sim-on', uid });
-  const { etcdRevision: _revision, bytes: _bytes, ...backup } = checked;
-  await world.hang(uid, 'waitForNode');
-  const { operationId } = await send('sim-on', 'recover', { backup, survey: await ask('surveyRecovery', { ...created, backup: checked }) });
-  await until('sim-on', ({ recovery }) => recovery?.restored === true);
-  await send('sim-on', 'cancel', { operationId });
-  const state = await untilEnded('sim-on', operationId);
-  await world.heal(uid);
-  await world.write(uid, 'since');
-  expect(findWaits({ state }, Date.now()).flatMap(({ next }) => next)).toEqual([expect.stringContaining(`${operationId} --retry`)]);
-  const continued = await send('sim-on', 'resume', { how: 'retry', operationId });
-  expect(operationOf(await untilEnded('sim-on', continued.operationId))).toMatchObject({ verb: 'recover', phase: 'Succeeded' });
-  expect((await world.read(uid)).etcd.values).toMatchObject({ since: 'since' });
 });
 
 test("a recovery from a backup that was taken during a drain removes Slipway's cordons and taints, and keeps a person's", async () => {

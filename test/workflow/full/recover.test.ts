@@ -19,9 +19,10 @@ import { createClusterSeeds } from '../../../activities/store/cluster-seeds.ts';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
+import { findWaits } from '../../../domain/status/waits.ts';
 import { useClusters } from '../use-clusters.ts';
 
-const { env, ask, send, untilEnded, handleOf } = useClusters();
+const { env, ask, send, until, untilEnded, handleOf, startSimulation } = useClusters();
 
 const sealingKey = async (): Promise<string> => (await ask('describeInstallation')).sealingKey;
 
@@ -277,4 +278,24 @@ test("a cluster restored from a backup keeps the original's certificate authorit
     expect(await (await openRecords(after)).findByName('sim-new')).toMatchObject({ identity: state.identity, desired: state.desired });
     await back('sim-new');
   });
+});
+
+test('a recovery that is cancelled after its restore is continued, and keeps what was written since', async () => {
+  await using world = await startSimulation(50);
+  const created = await world.create(simulatedDesired('sim-on', 3, 0));
+  const { uid } = created.identity;
+  await ask(workflowTypes.backup, { cluster: 'sim-on', origin: 'manual', actor: 'tester' });
+  const checked = await ask('checkBackup', { cluster: 'sim-on', uid });
+  const { etcdRevision: _revision, bytes: _bytes, ...backup } = checked;
+  await world.hang(uid, 'waitForNode');
+  const { operationId } = await send('sim-on', 'recover', { backup, survey: await ask('surveyRecovery', { ...created, backup: checked }) });
+  await until('sim-on', ({ recovery }) => recovery?.restored === true);
+  await send('sim-on', 'cancel', { operationId });
+  const state = await untilEnded('sim-on', operationId);
+  await world.heal(uid);
+  await world.write(uid, 'since');
+  expect(findWaits({ state }, Date.now()).flatMap(({ next }) => next)).toEqual([expect.stringContaining(`${operationId} --retry`)]);
+  const continued = await send('sim-on', 'resume', { how: 'retry', operationId });
+  expect(operationOf(await untilEnded('sim-on', continued.operationId))).toMatchObject({ verb: 'recover', phase: 'Succeeded' });
+  expect((await world.read(uid)).etcd.values).toMatchObject({ since: 'since' });
 });
