@@ -11,11 +11,10 @@ import { formatSeconds, median } from './statistics.ts';
  * Compares this checkout with another one, in which `npm ci` has run. They take turns, each with its own Machine images.
  * Create no other cluster meanwhile, because the benchmark moves the tags of slipway/node before each turn.
  *
- *   npm run bench:against -- --checkout ../last-release --rounds 3 --port 19360 --ui-port 19361 [--only simulated]
+ *   npm run bench:against -- --checkout ../last-release --rounds 3 --port 19360 --ui-port 19361 [--only create,scale]
  */
 const flags = readFlags({ checkout: '', only: '', rounds: 3, port: 19_360, 'ui-port': 19_361 });
 if (flags.checkout === '') throw new RangeError('--checkout takes the folder of the checkout to compare with');
-if (!['', 'simulated'].includes(flags.only)) throw new RangeError('--only takes the word simulated');
 
 /** Seconds for each row of the results, such as "create 3 + 3". */
 type Timings = Readonly<Record<string, number>>;
@@ -35,15 +34,21 @@ async function list(checkout: string): Promise<Timings> {
   return { 'get clusters, 30 times': total };
 }
 
-async function scaleAndUpgrade(checkout: string): Promise<Timings> {
+async function scale(checkout: string): Promise<Timings> {
   await using installation = await startInstallation(flags, checkout);
   await using _cluster = deleteAtEnd(installation, name);
-  const grown = { controlPlanes: 3, workers: 2 };
   return {
-    'create 1 + 1': await applyGenerated(installation, name, { controlPlanes: 1, workers: 1 }, releaseBefore),
-    'scale to 3 + 2': await applyGenerated(installation, name, grown, releaseBefore),
-    'upgrade 3 + 2': (await applyGenerated(installation, name, grown, newestRelease)) - (await readRehearsalSeconds(installation)),
+    'create 1 + 1': await applyGenerated(installation, name, { controlPlanes: 1, workers: 1 }),
+    'scale to 3 + 2': await applyGenerated(installation, name, { controlPlanes: 3, workers: 2 }),
   };
+}
+
+async function upgrade(checkout: string): Promise<Timings> {
+  await using installation = await startInstallation(flags, checkout);
+  await using _cluster = deleteAtEnd(installation, name);
+  const size = { controlPlanes: 3, workers: 2 };
+  await applyGenerated(installation, name, size, releaseBefore);
+  return { 'upgrade 3 + 2': (await applyGenerated(installation, name, size, newestRelease)) - (await readRehearsalSeconds(installation)) };
 }
 
 async function readRehearsalSeconds({ client }: Installation): Promise<number> {
@@ -69,8 +74,14 @@ async function createLarge(checkout: string): Promise<Timings> {
 
 type Side = 'theirs' | 'ours';
 const checkouts = { theirs: flags.checkout, ours: thisCheckout };
-const releases = flags.only === '' ? [releaseBefore, newestRelease] : [];
-const measures = [...(flags.only === '' ? [create, scaleAndUpgrade] : []), list, createSimulated, createLarge];
+const allMeasures = new Map(Object.entries({ create, scale, upgrade, list, simulated: createSimulated, large: createLarge }));
+const measures = (flags.only === '' ? [...allMeasures.keys()] : flags.only.split(',')).map((word) => {
+  const measure = allMeasures.get(word);
+  if (measure === undefined) throw new RangeError(`--only takes some of ${[...allMeasures.keys()].join(',')}`);
+  return measure;
+});
+const hasMachines = [create, scale, upgrade].some((measure) => measures.includes(measure));
+const releases = [...(measures.includes(upgrade) ? [releaseBefore] : []), ...(hasMachines ? [newestRelease] : [])];
 const keptImage = (side: Side, version: string): string => `slipway-bench/${side}:${version}`;
 
 /** Builds a checkout's Machine images, and keeps them under a second name, because both checkouts use the same names. */
@@ -114,4 +125,4 @@ const rows = Object.entries(seconds).map(([work, each]) => {
   return [work, formatSeconds(theirs), formatSeconds(ours), (ours / theirs).toFixed(2)];
 });
 printTable(['MEDIANS', against, 'THIS CHECKOUT', 'RATIO'], rows);
-await writeResults({ ...(await describeRun()), against, seconds }, flags.only === '' ? 'against' : 'against-simulated');
+await writeResults({ ...(await describeRun()), against, seconds }, 'against');
