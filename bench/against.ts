@@ -10,6 +10,7 @@ import { formatSeconds, median } from './statistics.ts';
 /**
  * Compares this checkout with another one, in which `npm ci` has run. They take turns, each with its own Machine images.
  * Create no other cluster meanwhile, because the benchmark moves the tags of slipway/node before each turn.
+ * `--only` runs some of the measures: create, scale, upgrade, list, simulated, large.
  *
  *   npm run bench:against -- --checkout ../last-release --rounds 3 --port 19360 --ui-port 19361 [--only create,scale]
  */
