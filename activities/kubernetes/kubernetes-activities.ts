@@ -17,11 +17,12 @@ import { activityStartedAt, cancellationSignal, reportProgress } from '../runtim
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 import { tellOfNode, untilNodeReady, type NodeTask } from './until-node-ready.ts';
+import { untilKubeletsServe } from './until-kubelets-serve.ts';
 import { onHostQueue } from '../runtime/placement.ts';
 import { withoutEndpoint } from '../../domain/node/serving-request.ts';
 
 const pollMs = 250;
-/** How long to wait for a kubelet's serving certificate once its Node is Ready. After that, the periodic health check approves the CSR. */
+/** How long to wait for a kubelet's serving certificate once its Node is Ready. */
 const certificateWithinMs = 15_000;
 
 /** Installs add-ons and changes Nodes and other objects through a cluster's API. */
@@ -78,11 +79,8 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
       await untilNodeReady({ workload, bootstrapper }, task);
       if (task.servingCertificate !== true) return;
       tellOfNode(`the serving certificate of Node ${machine.name}`);
-      const serving = [{ ...withoutEndpoint(machine, task.allocation), isStarting: true } as const];
-      const deadline = performance.now() + certificateWithinMs;
-      while ((await workload.approveServingRequests(access, serving, signal)).length === 0 && performance.now() < deadline) {
-        await sleep(pollMs / 2, undefined, { signal });
-      }
+      const machines = [{ ...withoutEndpoint(machine, task.allocation), isStarting: true } as const];
+      await untilKubeletsServe(workload, access, { machines, withinMs: certificateWithinMs, signal });
     },
 
     /**

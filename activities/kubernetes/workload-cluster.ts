@@ -151,6 +151,17 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
       return approveServingRequests((await clientsOf(access)).certificates(signal), machines);
     },
 
+    async reachesKubelet(access, name, signal) {
+      const { core } = await clientsOf(access);
+      try {
+        await core(signal).connectGetNodeProxyWithPath({ name, path: 'healthz' });
+        return true;
+      } catch {
+        signal.throwIfAborted();
+        return false;
+      }
+    },
+
     async rewriteSecrets(access, signal) {
       await rewriteSecrets((await clientsOf(access)).core(signal));
     },

@@ -1,9 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { KeyRotation } from '../../domain/state/key-rotation.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
+import { untilKubeletsServe } from '../kubernetes/until-kubelets-serve.ts';
 import { reportProgress, cancellationSignal, reportOutput, attemptGeneration, type CommandTask } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
@@ -84,14 +84,8 @@ export function createRotationActivities(services: Services) {
     (await bootstrapper.readKeyMark(sshTarget({ cluster, machine }), cancellationSignal())) !== markOf(ring, rotation);
 
   const approveServing = async (task: OnMachines, machines: readonly Machine[]): Promise<void> => {
-    const [signal, deadline] = [cancellationSignal(), performance.now() + servingWithinMs];
     const serving = machines.map((machine) => withoutEndpoint(machine, task.allocation));
-    while (
-      (await workload.approveServingRequests(apiAccess(task), serving, signal)).length < machines.length &&
-      performance.now() < deadline
-    ) {
-      await sleep(500, undefined, { signal });
-    }
+    await untilKubeletsServe(workload, apiAccess(task), { machines: serving, withinMs: servingWithinMs, signal: cancellationSignal() });
   };
 
   return onHostQueue({

@@ -130,6 +130,7 @@ export function byProvider<Name extends string>(
       waitForKubelet: on(({ workload }, ...args) => workload.waitForKubelet(...args)),
       forgetConditions: on(({ workload }, ...args) => workload.forgetConditions(...args)),
       approveServingRequests: on(({ workload }, ...args) => workload.approveServingRequests(...args)),
+      reachesKubelet: on(({ workload }, ...args) => workload.reachesKubelet(...args)),
       rewriteSecrets: on(({ workload }, ...args) => workload.rewriteSecrets(...args)),
       deleteLoadBalancers: on(({ workload }, ...args) => workload.deleteLoadBalancers(...args)),
       updateNode: on(({ workload }, ...args) => workload.updateNode(...args)),

@@ -46,6 +46,7 @@ export function createSimulatedWorkloadCluster({ send }: SimulatorClient): Workl
     forgetConditions: async () => undefined,
     // Simulated kubelets request no certificates, and a simulated API server stores no Secrets or Services.
     approveServingRequests: async (_access, machines) => machines.map(({ name }) => name),
+    reachesKubelet: async () => true,
     rewriteSecrets: async () => undefined,
     deleteLoadBalancers: async () => [],
     apply,
