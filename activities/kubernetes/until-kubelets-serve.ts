@@ -5,8 +5,8 @@ import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 const pollMs = 125;
 
 /**
- * Approves the CSRs of these Machines' kubelets until `kubectl logs` and `exec` work for all of them, or for `withinMs`. After that, the
- * periodic health check approves what is left.
+ * Approves the kubelets' serving CSRs until the API server reaches each kubelet, which `kubectl logs` and `exec` need. Returns without an
+ * error after `withinMs`, because the periodic health check approves later CSRs.
  */
 export async function untilKubeletsServe(
   workload: Pick<WorkloadCluster, 'approveServingRequests' | 'reachesKubelet'>,
@@ -16,7 +16,7 @@ export async function untilKubeletsServe(
   const deadline = performance.now() + withinMs;
   for (let left = machines; ; await sleep(pollMs, undefined, { signal })) {
     const signed = await workload.approveServingRequests(access, left, signal);
-    // The signed CSR may be that of a certificate which a recovery or a rotation has removed, while the kubelet has yet to ask again.
+    // A signed CSR is not enough: a recovery or a key rotation deletes the kubelet's certificate, but the old CSR stays in the cluster.
     const serving = await Promise.all(left.map(async ({ name }) => signed.includes(name) && workload.reachesKubelet(access, name, signal)));
     left = left.filter((_, index) => !serving[index]);
     if (left.length === 0 || performance.now() >= deadline) return;

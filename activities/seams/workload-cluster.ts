@@ -92,7 +92,7 @@ export interface WorkloadCluster {
    * certificates are missing.
    */
   approveServingRequests(access: ApiAccess, machines: readonly ServingMachine[], signal: AbortSignal): Promise<readonly string[]>;
-  /** True if the Node's kubelet answers the API server with a certificate that it trusts. */
+  /** True if the API server can proxy a request to the kubelet's /healthz. That fails while the kubelet has no serving certificate. */
   reachesKubelet(access: ApiAccess, node: string, signal: AbortSignal): Promise<boolean>;
   /** Makes the API server encrypt and store each Secret again with its current encryption key. */
   rewriteSecrets(access: ApiAccess, signal: AbortSignal): Promise<void>;

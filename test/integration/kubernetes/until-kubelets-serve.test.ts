@@ -8,7 +8,10 @@ const signed = (name: string) => ({
   status: { certificate: 'b2xk', conditions: [{ type: 'Approved', status: 'True' }] },
 });
 
-/** Waits for kubelets that have a signed CSR each, and serve from the given request on. Returns the kubelets that were asked, in order. */
+/**
+ * Runs `untilKubeletsServe` against a fake API server that lists a signed CSR for each Node. `servesFrom` gives the number of the first
+ * /healthz request that succeeds for a Node. Returns the Node of each such request, sorted by name.
+ */
 async function waitFor(servesFrom: Readonly<Record<string, number>>, withinMs: number): Promise<readonly string[]> {
   const asked: string[] = [];
   const { access, clientsOf } = await startApiServer(({ url = '' }, response) => {
