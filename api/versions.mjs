@@ -1,8 +1,7 @@
 // @ts-check
 /**
  * Versions of everything that Slipway builds, downloads or installs, except those that depend on the Kubernetes version
- * (api/kubernetes-releases.mjs). package.json bundles Node.js 24, the oldest supported version, so that tests catch the use of newer
- * features. A host's own Node.js 24 or 26 takes precedence.
+ * (api/kubernetes-releases.mjs).
  */
 import { kubernetesMinors, newestRelease } from './kubernetes-releases.mjs';
 
@@ -31,10 +30,8 @@ export const versions = Object.freeze({
   haproxy: '2.6',
   /** Version of node-image/probe. Increment it when the program changes. */
   probe: '1',
-  /** Oldest Go that builds all programs, as containerd's go.mod requires. Set-up downloads it if the host has none that is as new. */
-  go: '1.26.8',
-  /** Oldest Go that builds Temporal's server. An older go command downloads it as a module. */
-  goForTemporal: '1.26.12',
+  /** The Go that builds all programs. Set-up downloads it if the host has none that is as new. */
+  go: '1.27.3',
 });
 
 /**

@@ -44,7 +44,6 @@ export async function buildFromModules({ part, build, sources, go, work, log, de
   const { cLibrary } = build;
   const env = {
     ...goEnvironment(part.platform),
-    ...(build.set.go === undefined ? {} : { GOTOOLCHAIN: 'auto' }),
     ...(cLibrary === undefined ? {} : await provideC({ part, cLibrary, work, log })),
   };
   const packages = Object.values(build.packages);
@@ -110,14 +109,14 @@ export async function buildFromSource({ part, from, go, work, log }) {
  * @param {{part: Pick<Part, 'name'>, build: ModuleBuild, libraries?: readonly Library[]}} wanted
  */
 export function renderGoMod({ part, build, libraries = [] }) {
-  const { modules, pins = {}, go = versions.go, behavesAs } = build.set;
+  const { modules, pins = {}, behavesAs } = build.set;
   const versioned = Object.entries({ ...modules, ...pins, ...Object.fromEntries(libraries.map(({ path, version }) => [path, version])) });
   // Requires Kubernetes' staging libraries (k8s.io/api and so on) explicitly, so that every program is built from the same set of modules.
   const required = [...Object.keys(modules), ...libraries.filter(({ beside }) => beside).map(({ path }) => path)];
   const tools = build.main === undefined ? Object.values(build.packages) : [];
   return [
     `module ${moduleName(part)}`,
-    `go ${go}`,
+    `go ${versions.go}`,
     ...(behavesAs === undefined ? [] : [`godebug default=${behavesAs}`]),
     ...versioned.filter(([path]) => required.includes(path)).map(([path, version]) => `require ${path} ${version}`),
     ...tools.map((path) => `tool ${path}`),

@@ -243,7 +243,7 @@ export function serverParts(platform) {
     const prefix = `${project}_${version.slice(1)}`;
     const url = `${at}/${prefix}_${platform.replace('-', '_')}.tar.gz`;
     const checksumUrl = `${at}/${project === 'temporal' ? '' : `${prefix}_`}checksums.txt`;
-    const set = { modules: { [module]: version }, go: versions.goForTemporal };
+    const set = { modules: { [module]: version } };
     return {
       name,
       version,

@@ -9,7 +9,6 @@ import { versions } from '../api/versions.mjs';
  * @property {Readonly<Record<string, string>>} modules version to build of each module, whatever other modules require
  * @property {readonly {of: string, below: string}[]} [libraries] module `of` determines the versions of all libraries whose paths begin with `below`; the first match counts
  * @property {Readonly<Record<string, string>>} [pins] versions of further libraries
- * @property {string} [go] oldest Go that builds the modules, if that is newer than set-up's
  * @property {string} [behavesAs] Go version whose runtime defaults the programs use, if it differs from the one that builds them
  */
 

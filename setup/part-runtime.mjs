@@ -110,12 +110,12 @@ export function runtimeParts(release, platform) {
 }
 
 /**
- * Builds a part with the libraries and the Go that its release asks for, because it may be newer than those that Slipway knows.
+ * Builds a part with the libraries that its release asks for, because it may be newer than those that Slipway knows.
  * @param {Part} part
  * @returns {Part}
  */
 function asReleased({ build, ...part }) {
   const [program = ''] = Object.values(build?.packages ?? {});
   const modules = Object.entries(build?.set.modules ?? {}).filter(([module]) => program.startsWith(module));
-  return { ...part, ...(build && { build: { ...build, set: { modules: Object.fromEntries(modules), go: versions.go } } }) };
+  return { ...part, ...(build && { build: { ...build, set: { modules: Object.fromEntries(modules) } } }) };
 }

@@ -25,9 +25,7 @@ const temporalModules = {
 };
 type Name = keyof typeof temporalModules;
 
-/** Temporal's newest server needs a newer Go than set-up does. The go command downloads it as a module. */
-const toolchain = { GOTOOLCHAIN: 'go1.26.12' };
-const go: Go = (args, options) => runCommand('go', args, { ...options, env: { ...options.env, ...toolchain }, timeoutMs: 120 * 60_000 });
+const go: Go = (args, options) => runCommand('go', args, { ...options, timeoutMs: 120 * 60_000 });
 
 /** Builds a module's programs unless they are in the cache, and returns their folder. `tag` is that of the image, such as 1.32.4. */
 export async function buildTemporal(name: Name, tag: string): Promise<string> {
@@ -62,7 +60,7 @@ async function sharedLibraries(): Promise<Record<string, string>> {
 
 /** Returns the source folder of one of Temporal's Go modules, which contains its configuration files and database schemas. */
 export async function sourceOf(name: Name, tag: string): Promise<string> {
-  const answer = await runCommand('go', ['mod', 'download', '-json', `${temporalModules[name].module}@v${tag}`], { env: toolchain });
+  const answer = await runCommand('go', ['mod', 'download', '-json', `${temporalModules[name].module}@v${tag}`]);
   return z.object({ Dir: z.string() }).parse(JSON.parse(answer)).Dir;
 }
 

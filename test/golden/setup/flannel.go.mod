@@ -1,5 +1,5 @@
 module slipway.dev/build/flannel
-go 1.26.8
+go 1.27.3
 godebug default=go1.26
 require k8s.io/kubernetes v1.37.3
 require k8s.io/node-problem-detector v1.36.0
