@@ -6,14 +6,9 @@ import { classifyPod } from '../../domain/autoscaler/read/classify-pod.ts';
 import type { ObjectsSeen, SeenObjects } from '../../domain/autoscaler/read/input-of.ts';
 import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
 import { PodTable } from '../../domain/autoscaler/read/pod-table.ts';
-import {
-  readClaims,
-  type KubernetesClaim,
-  type KubernetesStorageClass,
-  type KubernetesVolume,
-} from '../../domain/autoscaler/read/read-claims.ts';
+import { readClaims, type KubernetesClaim, type KubernetesStorageClass } from '../../domain/autoscaler/read/read-claims.ts';
 import { readNode } from '../../domain/autoscaler/read/read-node.ts';
-import { locateData } from '../../domain/data/locate-data.ts';
+import { locateData, trimVolume } from '../../domain/data/locate-data.ts';
 import { once } from '../../domain/state/once.ts';
 import { followObjects, type ObjectKeeper } from '../kubernetes/follow-objects.ts';
 
@@ -64,10 +59,7 @@ export class ClusterObjects implements ObjectsSeen {
     metadata: { namespace, name, ...defined({ deletionTimestamp }) },
     ...defined({ spec }),
   }));
-  readonly #volumes = keepObjects(({ metadata: { name, labels }, spec, status }: KubernetesVolume): KubernetesVolume => ({
-    metadata: { name, ...defined({ labels }) },
-    ...defined({ spec, status }),
-  }));
+  readonly #volumes = keepObjects(trimVolume);
   readonly #storageClasses = keepObjects((storageClass: KubernetesStorageClass) => storageClass);
   /** Caches the replica counts of the cluster's Pod controllers, with one cache for each kind. */
   readonly #controllers = Object.entries(controllerPaths).map(([kind, path]) => ({

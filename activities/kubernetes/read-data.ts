@@ -1,10 +1,10 @@
 import type { ObjectQuery } from '../../api/cluster-check.ts';
 import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
 import type { KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read/read-claims.ts';
-import { claimOnNodes, locateData } from '../../domain/data/locate-data.ts';
-import { splitClaim } from '../../domain/state/machine-data.ts';
+import { claimOnNodes, dataOf, listVolumes, locateData, trimVolume } from '../../domain/data/locate-data.ts';
+import { isClaim, splitClaim } from '../../domain/state/machine-data.ts';
 import type { BoundClaim } from '../../domain/data/orphaned-claim.ts';
-import type { HeldData } from '../../domain/state/observation.ts';
+import type { HeldData, ObservedVolume } from '../../domain/state/observation.ts';
 import { raceAbort } from '../runtime/race-abort.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 
@@ -30,13 +30,10 @@ const allVolumes = { apiVersion: 'v1', kind: 'PersistentVolume' };
 export async function readData(workload: Reader, access: ApiAccess, signal: AbortSignal): Promise<readonly HeldData[]> {
   const reading = { workload, access, signal };
   const volumes = await list(reading, allVolumes, (volume: KubernetesVolume) =>
-    claimOnNodes(volume) === undefined ? [] : [{ ...volume, metadata: { name: volume.metadata.name } }],
+    claimOnNodes(volume) === undefined ? [] : [trimVolume(volume)],
   );
   if (volumes.length === 0) return [];
-  const [classes, nodes] = await Promise.all([
-    list(reading, { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass' }, (storageClass: KubernetesStorageClass) => [storageClass]),
-    workload.readNodes(access, signal),
-  ]);
+  const [classes, nodes] = await Promise.all([listClasses(reading), workload.readNodes(access, signal)]);
   // Pods are read only in the namespaces of claims whose volumes do not say where their data is.
   const namespaces = new Set<string>();
   const noteNamespace = (claim: string): readonly string[] => {
@@ -48,6 +45,16 @@ export async function readData(workload: Reader, access: ApiAccess, signal: Abor
   const uses = await Promise.all([...namespaces].map((namespace) => listUses(reading, namespace)));
   const byClaim = Map.groupBy(uses.flat(), ({ claim }) => claim);
   return locateData({ volumes, classes, nodes, nodesUsing: (claim) => (byClaim.get(claim) ?? []).map(({ node }) => node) });
+}
+
+/** Reads all volumes with data, also those that no single Node holds. */
+export async function readVolumes(reading: Reading): Promise<readonly ObservedVolume[]> {
+  const volumes = await list(reading, allVolumes, (volume: KubernetesVolume) => (dataOf(volume) === undefined ? [] : [trimVolume(volume)]));
+  return volumes.length === 0 ? [] : listVolumes({ volumes, classes: await listClasses(reading) });
+}
+
+function listClasses(reading: Reading) {
+  return list(reading, { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass' }, (storageClass: KubernetesStorageClass) => [storageClass]);
 }
 
 /** Lists which claims the Pods of a namespace use on which Nodes. */
@@ -62,7 +69,7 @@ function listUses(reading: Reading, namespace: string) {
 /** Reads the given claims with their volumes. Leaves out a claim that is gone or has no volume. */
 export async function readBoundClaims(reading: Reading, claims: readonly string[]): Promise<readonly BoundClaim[]> {
   const bound: BoundClaim[] = [];
-  for (const each of claims) {
+  for (const each of claims.filter(isClaim)) {
     const query = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', ...splitClaim(each) };
     const [claim] = await list(reading, query, (found: BoundClaim['claim']) => [found]);
     const name = claim?.spec.volumeName;

@@ -6,7 +6,7 @@ import type { ClusterObservation } from '../../domain/state/observation.ts';
 import { createSetWorkloads } from '../addons/set-workloads.ts';
 import { OwnersEndpointError } from '../hosts/errors.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
-import { dataPatienceMs, readData } from '../kubernetes/read-data.ts';
+import { dataPatienceMs, readData, readVolumes } from '../kubernetes/read-data.ts';
 import { readWorkloads } from '../kubernetes/read-workloads.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { createObserver } from './observer.ts';
@@ -53,6 +53,7 @@ export function createObserveActivities(deps: {
     async observeCluster(request: {
       cluster: { identity: ClusterIdentity; allocation: ClusterAllocation };
       data?: boolean;
+      volumes?: boolean;
       addons?: readonly Addon[];
     }): Promise<ClusterObservation> {
       const { identity, allocation } = request.cluster;
@@ -65,7 +66,7 @@ export function createObserveActivities(deps: {
           readWorkloads({ workload, access, signal }, 'workloads' in addon ? addon.workloads : await workloadsIn(addon.resources)),
         ),
       });
-      const [apiServer, nodes, machines, backends, data, addons] = await Promise.all([
+      const [apiServer, nodes, machines, backends, data, volumes, addons] = await Promise.all([
         observe(async (signal) => {
           if (!(await workload.isReady(access, signal))) throw new Error(`no answer from ${access.server}`);
           return 'ready' as const;
@@ -80,9 +81,10 @@ export function createObserveActivities(deps: {
         ),
         observe((signal) => listApiServers(scope, signal)),
         request.data === true ? observeAll((signal) => readData(workload, access, signal)) : undefined,
+        request.volumes === true ? observeAll((signal) => readVolumes({ workload, access, signal })) : undefined,
         request.addons && Promise.all(request.addons.map(observeAddon)),
       ]);
-      return { apiServer, nodes, machines, backends, ...defined({ data, addons }) };
+      return { apiServer, nodes, machines, backends, ...defined({ data, volumes, addons }) };
     },
   };
   return withRoutes(activities, { observeCluster: toReferredCluster });

@@ -1,9 +1,12 @@
 import { allowsDataLoss } from '../../api/annotations.ts';
+import { defined } from '../../api/defined.ts';
 import { matchesSome, type NamedLabels } from '../autoscaler/place/predicates/node-affinity.ts';
 import type { NodeSelectorTerm } from '../autoscaler/pod-class.ts';
 import { readNodeSelector } from '../autoscaler/read/classify-pod.ts';
 import type { KubernetesStorageClass, KubernetesVolume } from '../autoscaler/read/read-claims.ts';
-import type { HeldData } from '../state/observation.ts';
+import { isClaim, nameRetained } from '../state/machine-data.ts';
+import { once } from '../state/once.ts';
+import type { HeldData, ObservedVolume } from '../state/observation.ts';
 
 type NamedNode = Required<NamedLabels>;
 
@@ -18,69 +21,114 @@ type Storage = {
 /** Topology keys of a place that has many Nodes. A new Node there reaches the volume, even if the place has only one Node today. */
 const placeKey = /(zone|region|location|datacenter|rack)$/i;
 
-/** Returns the claim of a volume as "namespace/name", if the volume is bound and may be stored on Nodes. */
-export function claimOnNodes({ spec = {}, status }: KubernetesVolume): string | undefined {
-  const { claimRef, nodeAffinity } = spec;
+/** Kubernetes leaves this annotation on a volume when its owner takes the claim off to bind it anew. */
+const wasBound = 'pv.kubernetes.io/bound-by-controller';
+
+/** Drops the metadata of a volume that no decision reads. */
+export function trimVolume({ metadata: { name, labels, annotations }, spec, status }: KubernetesVolume): KubernetesVolume {
+  const mark = annotations?.[wasBound];
+  return {
+    metadata: { name, ...defined({ labels, annotations: mark === undefined ? undefined : { [wasBound]: mark } }) },
+    ...defined({ spec, status }),
+  };
+}
+
+/** Returns the name of a volume's data: its claim as "namespace/name", or `nameRetained`. Undefined: it has none, or none that is wanted. */
+export function dataOf({ metadata, spec = {}, status }: KubernetesVolume): string | undefined {
+  const { claimRef } = spec;
+  const claim = claimRef && `${claimRef.namespace}/${claimRef.name}`;
+  const isReleased = status?.phase === 'Released' || status?.phase === 'Failed';
   // A provisioner makes a volume with its claim's UID, and Kubernetes sets the phase Bound a moment later.
-  const isBound = status?.phase === 'Bound' || (claimRef?.uid !== undefined && status?.phase !== 'Released' && status?.phase !== 'Failed');
-  if (claimRef === undefined || !isBound) return undefined;
-  return isOnDisk(spec) || nodeAffinity?.required !== undefined ? `${claimRef.namespace}/${claimRef.name}` : undefined;
+  if (status?.phase === 'Bound' || (claimRef?.uid !== undefined && !isReleased)) return claim;
+  const wasUsed = isReleased || metadata.annotations?.[wasBound] !== undefined;
+  return wasUsed && spec.persistentVolumeReclaimPolicy === 'Retain' ? nameRetained(metadata.name, claim) : undefined;
+}
+
+/** Like `dataOf`, but only for a volume that may be stored on certain Nodes. */
+export function claimOnNodes(volume: KubernetesVolume): string | undefined {
+  const { spec = {} } = volume;
+  return isOnDisk(spec) || spec.nodeAffinity?.required !== undefined ? dataOf(volume) : undefined;
 }
 
 function isOnDisk({ local, hostPath }: NonNullable<KubernetesVolume['spec']>): boolean {
   return local !== undefined || hostPath !== undefined;
 }
 
-/** Finds the bound volumes that are lost with certain Nodes, and groups their claims by those Nodes. */
+function scratchClasses(classes: Storage['classes']): ReadonlySet<string | undefined> {
+  return new Set(classes.filter(({ metadata }) => allowsDataLoss(metadata.annotations)).map(({ metadata }) => metadata.name));
+}
+
+/** Returns all volumes with data, wherever they are stored. */
+export function listVolumes({ volumes, classes }: Pick<Storage, 'volumes' | 'classes'>): readonly ObservedVolume[] {
+  const scratch = scratchClasses(classes);
+  return volumes.flatMap((volume) => {
+    const [claim, { csi, storageClassName } = {}] = [dataOf(volume), volume.spec];
+    if (claim === undefined) return [];
+    return {
+      claim,
+      ...defined({ driver: csi?.driver, handle: csi?.volumeHandle }),
+      ...(scratch.has(storageClassName) && { scratch: true }),
+    };
+  });
+}
+
+/** Finds the volumes that are lost with certain Nodes, and groups their claims by those Nodes. */
 export function locateData({ volumes, classes, nodes, nodesUsing }: Storage): readonly HeldData[] {
-  const scratch = new Set(classes.filter(({ metadata }) => allowsDataLoss(metadata.annotations)).map(({ metadata }) => metadata.name));
+  const scratch = scratchClasses(classes);
   const index = new NodeIndex(nodes);
   const located = volumes.flatMap((volume) => {
     const [claim, { spec = {} }] = [claimOnNodes(volume), volume];
     if (claim === undefined) return [];
-    const isScratch = scratch.has(spec.storageClassName ?? '');
-    return copiesOf(spec, index, () => nodesUsing(claim)).map((holders) => ({ claim, holders, isScratch }));
+    const isScratch = scratch.has(spec.storageClassName);
+    return copiesOf(spec, index, () => (isClaim(claim) ? nodesUsing(claim) : [])).map((copy) => ({ claim, copy, isScratch }));
   });
-  const groups = Map.groupBy(located, ({ holders, isScratch }) => `${holders.join(' ')} ${isScratch}`);
+  const groups = Map.groupBy(located, ({ copy, isScratch }) => `${joined(copy.nodes)} ${copy.onAny} ${isScratch}`);
   return [...groups.values()].flatMap((group) =>
-    group.slice(0, 1).map(({ holders, isScratch }) => ({
-      nodes: holders,
+    group.slice(0, 1).map(({ copy, isScratch }) => ({
+      ...copy,
       claims: group.map(({ claim }) => claim).toSorted(),
       ...(isScratch && { scratch: true as const }),
     })),
   );
 }
 
-/** Returns each separate copy of a volume's data as the Nodes that can reach it. Empty: the data outlives every Node. */
-function copiesOf(
-  spec: NonNullable<KubernetesVolume['spec']>,
-  index: NodeIndex,
-  users: () => readonly string[],
-): readonly (readonly string[])[] {
+const joined = once((names: readonly string[]) => names.join(' '));
+
+type Copy = Pick<HeldData, 'nodes' | 'onAny'>;
+
+/** Returns each separate copy of a volume's data as the Nodes that can reach it. Empty: the data outlives every single Node. */
+function copiesOf(spec: NonNullable<KubernetesVolume['spec']>, index: NodeIndex, users: () => readonly string[]): readonly Copy[] {
   const terms = readNodeSelector(spec.nodeAffinity?.required);
-  // A folder that Kubernetes may mount on several Nodes is another folder on each, so its data is where its Pods run.
-  const usedOn = () => (isOnDisk(spec) ? [...new Set(users())].map((node) => [node]) : []);
-  if (terms === undefined) return usedOn();
+  // A folder that Kubernetes may mount on several Nodes is another folder on each, so its data is where its Pods run. Once they have
+  // ended, nothing says where that was.
+  const inFolderOn = (nodes: readonly string[]): readonly Copy[] => {
+    const used = [...new Set(users())];
+    return used.length === 0 ? [{ nodes, onAny: true }] : used.map((node) => ({ nodes: [node] }));
+  };
+  if (terms === undefined) return isOnDisk(spec) ? inFolderOn(index.all) : [];
   const named = terms.flatMap(({ expressions = [], fields = [] }) =>
     [...expressions, ...fields].flatMap(({ key, operator, values = [] }) => (operator === 'In' && !placeKey.test(key) ? values : [])),
   );
   if (!isOnDisk(spec) && named.length === 0) return [];
   const reach = index.matching(terms);
   // The affinity of a volume whose Node was deleted still has that Node's name, which is also the name of its Machine.
-  if (reach.length === 0) return named.map((node) => [node]);
-  if (reach.length === 1) return [reach];
-  const used = usedOn();
-  return used.length === 0 && reach.every((node) => named.includes(node)) ? [reach] : used;
+  if (reach.length === 0) return named.map((node) => ({ nodes: [node] }));
+  if (reach.length === 1) return [{ nodes: reach }];
+  if (isOnDisk(spec)) return inFolderOn(reach);
+  return reach.every((node) => named.includes(node)) ? [{ nodes: reach }] : [];
 }
 
 /** Finds the Nodes that match a node affinity by their labels, so that thousands of volumes need not each be compared with every Node. */
 class NodeIndex {
+  /** The sorted names of all Nodes. */
+  readonly all: readonly string[];
   readonly #nodes: readonly NamedNode[];
   readonly #byLabel = new Map<string, ReadonlyMap<string | undefined, readonly NamedNode[]>>();
   readonly #known = new Map<string, readonly string[]>();
 
   constructor(nodes: readonly NamedNode[]) {
     this.#nodes = nodes;
+    this.all = nodes.map(({ name }) => name).toSorted();
   }
 
   /** Returns the sorted names of the matching Nodes. */

@@ -1,3 +1,5 @@
+import { findLosses } from '../loss/find-losses.ts';
+import { namesOf, withoutAgreed } from '../loss/loss.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type Disruption, type HoldRule, explainMachines, isBlank, waitOf, waitOfMachine } from './hold.ts';
 import type { Machine } from '../state/machine.ts';
@@ -29,12 +31,12 @@ export const dataOnMachine: HoldRule = {
   explain: (state) =>
     explainMachines(state, 'data', ({ machines, since }) => {
       const next = machines.map(({ name }) => `slipway delete machine ${name} --allow-data-loss   (deletes it with its data)`);
-      return { waitsFor: 'these claims to be moved or deleted', person: true, next, tellAt: since };
+      return { waitsFor: 'these claims or retained volumes to be moved or deleted', person: true, next, tellAt: since };
     }),
   predict(state, { leaving, facts }) {
     const removed = new Set(leaving.map(({ name }) => name));
     const held = leaving.flatMap((machine) => {
-      const { wanted: claims } = claimsOn(state, machine, facts.data, removed);
+      const claims = namesOf(withoutAgreed(findLosses({ action: 'remove Machine', state, machine, data: facts.data, removed })));
       const isKept = machine.deletion?.keep === true;
       return claims.length === 0 || isKept
         ? []
@@ -53,7 +55,8 @@ function decideData(state: ClusterState, { machine, facts, disrupted }: Disrupti
     const reasons = [`whether ${machine.name} holds data could not be checked: ${facts.data.reason}`];
     return { action: 'wait', wait: { subject: machine.owner, role: machine.role, reasons, recheck: true } };
   }
-  const { wanted, givenUp } = claimsOn(state, machine, facts.data, disrupted);
+  const losses = findLosses({ action: 'remove Machine', state, machine, data: facts.data, removed: disrupted });
+  const [wanted, givenUp] = [namesOf(withoutAgreed(losses)), namesOf(losses.filter((loss) => loss.givenUp))];
   const isKeptAnyway = machine.deletion?.keep === true;
   if (isGone(machine, facts)) return { action: 'go', data: withoutEmpty({ givenUp: isKeptAnyway ? [] : givenUp, lost: wanted }) };
   if (wanted.length === 0 && !isKeptAnyway) return { action: 'go', data: withoutEmpty({ givenUp }) };

@@ -20,7 +20,7 @@ const byNode = once((data: readonly HeldData[]) =>
  */
 export function dataOn(data: readonly HeldData[], node: string, isLeaving: (other: string) => boolean = () => false): readonly HeldData[] {
   const reached = byNode(data).get(node) ?? [];
-  return reached.map(({ held }) => held).filter(({ nodes }) => nodes.every((other) => other === node || isLeaving(other)));
+  return reached.map(({ held }) => held).filter(({ nodes, onAny }) => onAny ?? nodes.every((other) => other === node || isLeaving(other)));
 }
 
 export function claimsOf(data: readonly HeldData[]): readonly string[] {
@@ -86,10 +86,23 @@ export function rankByData({ data }: { readonly data?: DataAtStake }): number {
   return data === undefined ? 0 : data === 'givenUp' ? 1 : 2;
 }
 
+/** Stands for all claims of a cluster whose volumes cannot be read. */
+export const unreadVolumes = 'any volumes that it has';
+
+/** Names a volume that has outlived its claim. A new claim of the same name has other data. */
+export function nameRetained(volume: string, formerClaim: string | undefined): string {
+  return `retained volume ${volume}${formerClaim === undefined ? '' : ` (once of ${formerClaim})`}`;
+}
+
+/** False for `nameRetained` and `unreadVolumes`. */
+export const isClaim = (name: string): boolean => !name.includes(' ');
+
 /** Names the first claims and counts the others, for example "claims shop/data-db-0, shop/data-db-1". */
-export function describeClaims(claims: readonly string[], most = 10): string {
-  const more = claims.length > most ? ` and ${claims.length - most} more` : '';
-  return `${claims.length === 1 ? 'claim' : 'claims'} ${claims.slice(0, most).join(', ')}${more}`;
+export function describeClaims(names: readonly string[], most = 10): string {
+  const claims = names.filter(isClaim);
+  const shown = [...claims, ...names.filter((name) => !isClaim(name))].slice(0, most);
+  const more = names.length > most ? ` and ${names.length - most} more` : '';
+  return `${claims.length === 0 ? '' : claims.length === 1 ? 'claim ' : 'claims '}${shown.join(', ')}${more}`;
 }
 
 export function splitClaim(claim: string): { readonly namespace: string; readonly name: string } {

@@ -36,16 +36,28 @@ export type NodeCondition = {
   /** Epoch milliseconds since when the status has its current value. Undefined: not known. */ readonly changedAt?: number;
 };
 
-/** Bound PersistentVolumeClaims whose volumes can be reached only from these Nodes: usually one, or several that each have a replica. */
+/** Volumes that can be reached only from these Nodes: usually one, or several that each have a replica. */
 export type HeldData = {
   readonly nodes: readonly string[];
-  /** The claims, each as "namespace/name". */
+  /** True if the Nodes have no replicas: any one of them may have the only copy. */
+  readonly onAny?: true;
+  /** The volumes' claims, each as "namespace/name", or as `nameRetained` calls a volume without a claim. */
   readonly claims: readonly string[];
   /** True if an annotation of their StorageClass allows the loss of these volumes. */
   readonly scratch?: true;
 };
 
 export type ObservedData = Observed<readonly HeldData[]>;
+
+/** A PersistentVolume with data, wherever it is stored. */
+export type ObservedVolume = {
+  /** As in `HeldData`. */
+  readonly claim: string;
+  /** Its CSI driver, and its ID there. */
+  readonly driver?: string;
+  readonly handle?: string;
+  readonly scratch?: true;
+};
 
 export type ClusterObservation = {
   readonly apiServer: Observed<'ready'>;
@@ -61,6 +73,8 @@ export type ClusterObservation = {
   readonly backends: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
   /** Data on the cluster's Machines. Undefined: not requested. */
   readonly data?: ObservedData;
+  /** Undefined: not requested. */
+  readonly volumes?: Observed<readonly ObservedVolume[]>;
   /** Undefined: not requested. */
   readonly addons?: readonly { readonly kind: string; readonly name: string; readonly workloads: Observed<readonly WorkloadStatus[]> }[];
 };

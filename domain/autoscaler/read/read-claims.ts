@@ -18,9 +18,14 @@ export type KubernetesClaim = {
   };
 };
 export type KubernetesVolume = {
-  readonly metadata: { readonly name: string; readonly labels?: Readonly<Record<string, string>> };
+  readonly metadata: {
+    readonly name: string;
+    readonly labels?: Readonly<Record<string, string>>;
+    readonly annotations?: Readonly<Record<string, string>>;
+  };
   readonly spec?: {
-    readonly csi?: { readonly driver: string };
+    readonly csi?: { readonly driver: string; readonly volumeHandle?: string };
+    readonly persistentVolumeReclaimPolicy?: string;
     readonly storageClassName?: string;
     readonly accessModes?: readonly string[];
     readonly capacity?: Quantities;

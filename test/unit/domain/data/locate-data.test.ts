@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { KubernetesVolume } from '../../../../domain/autoscaler/read/read-claims.ts';
-import { locateData } from '../../../../domain/data/locate-data.ts';
+import { locateData, trimVolume } from '../../../../domain/data/locate-data.ts';
 import { findOrphaned } from '../../../../domain/data/orphaned-claim.ts';
+import { claimsOf, dataOn } from '../../../../domain/state/machine-data.ts';
 import { localVolume, scratchClass } from '../../../volumes.ts';
 
 const [hostname, zone, lvm] = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone', 'topology.topolvm.io/node'];
@@ -44,6 +45,24 @@ describe('where the data of a volume is', () => {
     ['Pending', { ...claimRef, uid: 'u' }, 1],
   ])('a volume in the phase %s with the claim %j counts %i times', (phase, claim, count) => {
     expect(locate({ ...local, ...on(hostname, 'w-1'), claimRef: claim }, { phase })).toHaveLength(count);
+  });
+
+  const retained = { ...local, ...on(hostname, 'w-1'), persistentVolumeReclaimPolicy: 'Retain' };
+  const wasBound = { 'pv.kubernetes.io/bound-by-controller': 'yes' };
+  test.each<readonly [string, string, Spec, Record<string, string>, readonly string[]]>([
+    ['whose claim was deleted has data', 'Released', { claimRef }, {}, ['retained volume pv (once of shop/db)']],
+    ['that waits to be bound anew has data', 'Available', {}, wasBound, ['retained volume pv']],
+    ['that was never bound has none', 'Available', {}, {}, []],
+  ])('a Retain volume %s', (_rule, phase, spec, annotations, expected) => {
+    const volumes = [trimVolume({ metadata: { name: 'pv', annotations }, spec: { ...retained, ...spec }, status: { phase } })];
+    expect(claimsOf(locateData({ volumes, classes: [], nodes, nodesUsing: () => [] }))).toEqual(expected);
+  });
+
+  test.each([
+    ['no affinity', hostPath, ['w-1', 'w-2', 'w-3']],
+    ['an affinity for a zone', { ...local, ...on(zone, 'b') }, ['w-2', 'w-3']],
+  ])('a folder with %s whose Pods have ended holds each Node that may have it', (_rule, spec, expected) => {
+    expect(nodes.map(({ name }) => name).filter((name) => dataOn(locate(spec), name).length > 0)).toEqual(expected);
   });
 
   test('a volume of an annotated StorageClass is scratch', () => {

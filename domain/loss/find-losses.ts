@@ -1,0 +1,18 @@
+import type { Loss } from './loss.ts';
+import { type ClusterDeletion, lostWithCluster } from './with-cluster.ts';
+import { type MachineRemoval, lostWithMachine } from './with-machine.ts';
+
+/** An action that destroys something, with the facts that were observed for it. */
+export type Destruction =
+  | ({ readonly action: 'remove Machine' } & MachineRemoval)
+  | ({ readonly action: 'delete cluster' } & ClusterDeletion);
+
+/** Returns what an action would destroy. Every path that destroys asks this first, and goes on only if `withoutAgreed` leaves nothing. */
+export function findLosses(destruction: Destruction): readonly Loss[] {
+  switch (destruction.action) {
+    case 'remove Machine':
+      return lostWithMachine(destruction);
+    case 'delete cluster':
+      return lostWithCluster(destruction);
+  }
+}
