@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { chooseSnapshotMember } from '../../domain/backup/choose-member.ts';
 import type { BackupOrigin, BackupHeader } from '../../domain/backup/backup-manifest.ts';
+import { nextSequence } from '../../domain/backup/backup-order.ts';
 import type { ListedBackup } from '../../domain/backup/backup-view.ts';
 import { findAhead } from '../../domain/backup/newest-backup.ts';
 import { type SnapshotCandidate, chooseSurvivors } from '../../domain/backup/survivor.ts';
@@ -60,6 +61,9 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
     const { formatVersion, cluster, kubernetesVersion, etcd } = manifest;
     const header = { formatVersion, id, origin, cluster, createdAt, kubernetesVersion, etcd, writtenBy: workerVersion };
     const marks = defined({ beforeRecovery: task.beforeRecovery, survivor: await describeSurvivor(task) });
+    // Earlier backups that cannot be read must not prevent a new one. If the destination itself fails, the upload reports that.
+    const stored = await deps.catalog.list({ name: cluster.name }, cancellationSignal()).catch(() => undefined);
+    const sequence = nextSequence(stored?.backups ?? [], createdAt, deps.now());
     const recipient = await keys.ensureCurrent();
     const sources = {
       'revisions.json': whole(contents.revisions),
@@ -67,7 +71,7 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
       'control-plane-files.tar': fromMachine(task, 'control-plane-files.tar'),
       'etcd-snapshot.db': fromMachine(task, 'etcd-snapshot.db'),
     };
-    return packBackup({ header: { ...header, ...marks, compression: 'zstd' }, recipient, manifest, sources });
+    return packBackup({ header: { ...header, ...marks, sequence, compression: 'zstd' }, recipient, manifest, sources });
   };
   const fromMachine =
     (task: SnapshotTask, part: SnapshotPart): PartSource =>

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { defined } from '../../api/defined.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import type { BackupHeader } from '../../domain/backup/backup-manifest.ts';
+import { sortNewestFirst } from '../../domain/backup/backup-order.ts';
 import type { BackupList, ListedBackup } from '../../domain/backup/backup-view.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { BackupDestination, StoredObject } from '../seams/backup-destination.ts';
@@ -107,7 +108,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
       if (backups.length === 0 && refusal !== undefined) throw refusal;
       return {
         location: destination.location,
-        backups: backups.toSorted((a, b) => b.createdAt - a.createdAt || (a.id < b.id ? 1 : -1)),
+        backups: sortNewestFirst(backups, Date.now()),
         unreadable,
       };
     },

@@ -196,7 +196,7 @@ export function createBackupRequestActivities(
     async pruneBackups(request: { cluster: ClusterIdentity; keep: BackupRetention }): Promise<readonly string[]> {
       const signal = cancellationSignal();
       const { backups } = await catalog.list(request.cluster, signal);
-      const remove = backupsToRemove(backups, request.keep);
+      const remove = backupsToRemove(backups, request.keep, now());
       for (const { id } of remove) {
         reportProgress({ phase: `removing backup ${id}` });
         const { key } = await catalog.find(request.cluster.name, id, signal);

@@ -45,6 +45,7 @@ export const headerVersionSchema = z.looseObject({ formatVersion: z.number().int
 export const headerSchema: z.ZodType<BackupHeader> = z.object({
   ...common,
   origin: z.enum(['scheduled', 'manual']),
+  sequence: z.number().exactOptional(),
   beforeRecovery: z.literal(true).exactOptional(),
   survivor: z
     .object({ withoutLog: z.literal(true).exactOptional(), behind: z.string().refine(isBackupId).exactOptional() })

@@ -1,5 +1,6 @@
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { askBackups, requireBackupId } from '../../client/backup/request.ts';
+import { isDatedAhead } from '../../domain/backup/backup-order.ts';
 import type { BackupList, ListedBackup } from '../../domain/backup/backup-view.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
@@ -29,7 +30,7 @@ export async function listBackups(cluster: string, output: OutputFormat): Promis
 export function renderBackups({ backups }: BackupList, wide: boolean, now: number): string {
   return renderColumns(backups, {
     ID: ({ id }) => id,
-    AGE: ({ createdAt }) => formatAge(now - createdAt),
+    AGE: (backup) => (isDatedAhead(backup, now) ? 'dated ahead' : formatAge(now - backup.createdAt)),
     ORIGIN: ({ origin }) => origin,
     KUBERNETES: ({ kubernetesVersion }) => kubernetesVersion,
     REVISION: ({ etcd }) => etcd.revision,

@@ -1,5 +1,6 @@
 import { DEFAULT_BACKUP_SCHEDULE, describeTime, usualLimits, type BackupSchedule } from '../../api/backup-schedule.ts';
 import { condition, type Condition } from '../state/conditions.ts';
+import { isDatedAhead } from './backup-order.ts';
 import { type DrillRecord, describeDrills } from './drill.ts';
 
 /**
@@ -71,6 +72,10 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
   if (facts.obstacles !== undefined) {
     const message = `the cluster could not be recovered from backup ${newest.id} as it stands: ${facts.obstacles.join('; ')}`;
     return condition(type, 'False', { reason: 'NotRecoverable', message });
+  }
+  if (isDatedAhead(newest, now)) {
+    const message = `the newest backup ${newest.id} is dated ${minutes(newest.createdAt - now)} ahead, so its age is unknown: check the clock, then run: slipway backup create cluster/${cluster}${failed}`;
+    return condition(type, 'False', { reason: 'DatedAhead', message });
   }
   const limit = schedule === undefined ? UNSCHEDULED_MAX_AGE_MS : limitOf(schedule);
   const age = now - newest.createdAt;

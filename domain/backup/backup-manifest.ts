@@ -31,6 +31,8 @@ export type BackupHeader = {
   readonly cluster: ClusterIdentity;
   /** Time just before the etcd snapshot was taken, in epoch milliseconds. Later changes are not in the backup. */
   readonly createdAt: number;
+  /** Orders the backups of a cluster name whatever the clock said: `createdAt`, or more if an earlier backup has that much. Absent up to 0.4.0. */
+  readonly sequence?: number;
   /**
    * Kubernetes version that the control plane runs, for example "v1.34.4". During an upgrade it is older than that in
    * the manifest.

@@ -17,7 +17,8 @@ export function isDrillDue(record: DrillRecord | undefined, everyMs: number, now
   if (record === undefined) return true;
   const pauseMs = record.last.action === 'pass' ? everyMs : Math.min(everyMs, 3_600_000);
   // A backup that ends a little sooner than the last drill's must not postpone the drill by a whole period.
-  return now - record.last.at >= 0.99 * pauseMs;
+  // After the clock has gone back, the last drill lies in the future.
+  return Math.abs(now - record.last.at) >= 0.99 * pauseMs;
 }
 
 export function judgeDrill(read: Tried<ReadReport & { readonly id: string }>, hashes: Tried<readonly MemberHash[]>): Omit<Drill, 'at'> {

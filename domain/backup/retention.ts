@@ -1,8 +1,9 @@
 import type { BackupRetention } from '../../api/backup-schedule.ts';
-import type { BackupOrigin } from './backup-manifest.ts';
+import { isDatedAhead, sortNewestFirst } from './backup-order.ts';
+import type { ListedBackup } from './backup-view.ts';
 
 /** A complete backup. Destinations list no incomplete ones. */
-export type KeptBackup = { readonly id: string; readonly createdAt: number; readonly origin: BackupOrigin; readonly damaged?: unknown };
+export type KeptBackup = Pick<ListedBackup, 'id' | 'createdAt' | 'sequence' | 'origin' | 'damaged'>;
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
@@ -12,11 +13,13 @@ const DAY = 24 * HOUR;
  * `last` backups, plus the newest of each of the latest `hourly` hours and `daily` days (UTC). Hours and days without a backup do not
  * count, so downtime loses no history. The newest backup always stays; manual backups stay too, and do not count.
  */
-export function backupsToRemove(backups: readonly KeptBackup[], rule: BackupRetention): readonly KeptBackup[] {
-  const newestFirst = backups.toSorted((a, b) => b.createdAt - a.createdAt || (a.id < b.id ? 1 : -1));
-  // Also applies the retention rule to the intact backups alone, so that a damaged backup never displaces an intact one.
-  const intact = newestFirst.filter(({ damaged }) => damaged === undefined);
-  const kept = new Set([...keptOf(newestFirst, rule), ...keptOf(intact, rule)]);
+export function backupsToRemove(backups: readonly KeptBackup[], rule: BackupRetention, now: number): readonly KeptBackup[] {
+  const newestFirst = sortNewestFirst(backups, now);
+  // Applies the rule to backups dated ahead and to the others separately, and again to the intact ones of each, so that no backup is
+  // displaced by a damaged one or by a wrong clock.
+  const groups = [...Map.groupBy(newestFirst, (backup) => isDatedAhead(backup, now)).values()];
+  const intact = groups.map((group) => group.filter(({ damaged }) => damaged === undefined));
+  const kept = new Set([...groups, ...intact].flatMap((group) => keptOf(group, rule)));
   return newestFirst.filter((backup) => backup.origin === 'scheduled' && !kept.has(backup)).toReversed();
 }
 

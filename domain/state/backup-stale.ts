@@ -4,7 +4,7 @@ import type { Condition } from './conditions.ts';
 export type BackupStale = { readonly since: number; readonly reasons: readonly string[] };
 
 /** Backup problems that trigger a notice. A backup key that was never exported triggers none; only `slipway describe` reports it. */
-const worthTelling: readonly string[] = ['TooOld', 'NoBackup', 'DestinationUnavailable'];
+const worthTelling: readonly string[] = ['TooOld', 'DatedAhead', 'NoBackup', 'DestinationUnavailable'];
 
 /** Returns what a notice says about the condition BackupsHealthy, or undefined if it needs no notice. */
 export function staleOf({ status, reason, message, since }: Condition, now: number): BackupStale | undefined {

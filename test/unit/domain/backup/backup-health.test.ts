@@ -34,6 +34,7 @@ describe("the health check reports a cluster's backups as", () => {
       'True/Fresh',
       /31m old; the schedule is 0 2 \* \* \* \(Europe\/Berlin\)$/,
     ],
+    ['of unknown age if the newest is dated ahead', aged(-120), 'False/DatedAhead', /dated 2h00m ahead.*slipway backup create/],
     ['too old if the daily backup is missing', aged(27 * 60, { schedule: daily }), 'False/TooOld', /27h00m old, the limit is 26h00m$/],
     [
       'healthy if a recent backup exists although the last attempt failed, and names that failure',

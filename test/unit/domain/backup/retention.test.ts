@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { backupsToRemove, type KeptBackup } from '../../../../domain/backup/retention.ts';
+import { nextSequence, sortNewestFirst } from '../../../../domain/backup/backup-order.ts';
 import { isBackupId, makeBackupId } from '../../../../domain/backup/backup-id.ts';
 import type { BackupRetention } from '../../../../api/backup-schedule.ts';
 
@@ -17,8 +18,8 @@ const backup = (createdAt: number, origin: KeptBackup['origin'] = 'scheduled'): 
 /** Returns `count` backups taken `period` milliseconds apart, the newest at noon. */
 const every = (period: number, count: number): readonly KeptBackup[] =>
   Array.from({ length: count }, (_, index) => backup(noon - index * period));
-function keep(all: readonly KeptBackup[], rule: BackupRetention): readonly KeptBackup[] {
-  const removed = backupsToRemove(all, rule);
+function keep(all: readonly KeptBackup[], rule: BackupRetention, now = noon): readonly KeptBackup[] {
+  const removed = backupsToRemove(all, rule, now);
   return all.filter((each) => !removed.includes(each));
 }
 
@@ -35,7 +36,7 @@ describe('retention of backups', () => {
 
   test('backup retention keeps the old backups of a cluster that had no new ones for a month', () => {
     const old = every(DAY, 5).map(({ createdAt }) => backup(createdAt - 30 * DAY));
-    expect(backupsToRemove([...old, backup(noon)], rule)).toEqual([]);
+    expect(backupsToRemove([...old, backup(noon)], rule, noon)).toEqual([]);
   });
 
   test('backup retention keeps manual backups of any age, and does not count them', () => {
@@ -44,13 +45,13 @@ describe('retention of backups', () => {
   });
 
   test('backup retention keeps as many intact backups as the rule says, in addition to damaged ones', () => {
-    const all = every(MINUTE, 10).map((one, index) => (index < 3 ? { ...one, damaged: {} } : one));
+    const all = every(MINUTE, 10).map((one, index) => (index < 3 ? { ...one, damaged: { at: 0, reason: 'cut' } } : one));
     expect(keep(all, { last: 2, hourly: 0, daily: 0 })).toEqual([0, 1, 3, 4].map((index) => all[index]));
   });
 
   test('backup retention removes the oldest backups first', () => {
     const all = every(MINUTE, 10);
-    expect(backupsToRemove(all, { last: 1, hourly: 0, daily: 0 })).toEqual(all.slice(1).toReversed());
+    expect(backupsToRemove(all, { last: 1, hourly: 0, daily: 0 }, noon)).toEqual(all.slice(1).toReversed());
   });
 });
 
@@ -65,14 +66,53 @@ const rules = fc.record({ last: fc.integer({ min: 1, max: 10 }), hourly: fc.nat(
 test('backup retention removes only scheduled backups, never the newest one, respects its limits and is idempotent', () => {
   fc.assert(
     fc.property(backups, rules, (all, rule) => {
-      const [removed, kept] = [backupsToRemove(all, rule), keep(all, rule)];
+      const [removed, kept] = [backupsToRemove(all, rule, noon), keep(all, rule)];
       const newest = Math.max(...all.map(({ createdAt }) => createdAt));
       expect(removed.length + kept.length).toBe(all.length);
       expect(removed.every(({ origin, createdAt }) => origin === 'scheduled' && createdAt < newest)).toBe(true);
       expect(kept.filter(({ origin }) => origin === 'scheduled').length).toBeLessThanOrEqual(rule.last + rule.hourly + rule.daily + 1);
-      expect(backupsToRemove(kept, rule)).toEqual([]);
+      expect(backupsToRemove(kept, rule, noon)).toEqual([]);
     }),
   );
+});
+
+describe('a wrong clock', () => {
+  const two = { last: 2, hourly: 0, daily: 0 };
+  const take = (stored: readonly KeptBackup[], now: number): KeptBackup => ({ ...backup(now), sequence: nextSequence(stored, now, now) });
+
+  test('backups dated ahead neither displace others nor count as the newest', () => {
+    const all = [...every(MINUTE, 2), backup(noon + 366 * DAY), backup(noon + 365 * DAY)];
+    expect(keep(all, two)).toEqual(all);
+    expect(sortNewestFirst(all.toReversed(), noon)).toEqual(all);
+  });
+
+  test('a clock that jumps a year ahead expires no history', () => {
+    const all = every(DAY, 6);
+    expect(backupsToRemove([...all, take(all, noon + 365 * DAY)], { last: 1, hourly: 0, daily: 7 }, noon + 365 * DAY)).toEqual([]);
+  });
+
+  test('a backup that began earlier and ended later is not the newest', () => {
+    expect(nextSequence([take([], noon)], noon - MINUTE, noon + MINUTE)).toBe(noon - MINUTE);
+  });
+
+  test('however the clock jumps, the last two backups stay, and the last one is the newest at any time', () => {
+    const clock = fc.integer({ min: -400, max: 400 }).map((days) => noon + days * DAY);
+    fc.assert(
+      fc.property(fc.uniqueArray(clock, { maxLength: 12 }), clock, (times, later) => {
+        let stored: readonly KeptBackup[] = [];
+        for (const [index, now] of times.entries()) {
+          stored = keep([...stored, take(stored, now)], two, now);
+          const newest = sortNewestFirst(stored, later).slice(0, 2);
+          expect(newest.map(({ createdAt }) => createdAt)).toEqual(
+            times
+              .slice(0, index + 1)
+              .slice(-2)
+              .toReversed(),
+          );
+        }
+      }),
+    );
+  });
 });
 
 describe('IDs of backups', () => {
