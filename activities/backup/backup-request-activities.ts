@@ -8,6 +8,8 @@ import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
 import { leavingMachines } from '../../domain/backup/choose-member.ts';
 import { findNewest } from '../../domain/backup/newest-backup.ts';
 import { backupsToRemove } from '../../domain/backup/retention.ts';
+import { findLosses } from '../../domain/loss/find-losses.ts';
+import { namesOf } from '../../domain/loss/loss.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { lostMachines } from '../../domain/state/lost-machines.ts';
 import type { Machine } from '../../domain/state/machine.ts';
@@ -196,8 +198,10 @@ export function createBackupRequestActivities(
     async pruneBackups(request: { cluster: ClusterIdentity; keep: BackupRetention }): Promise<readonly string[]> {
       const signal = cancellationSignal();
       const { backups } = await catalog.list(request.cluster, signal);
-      const remove = backupsToRemove(backups, request.keep, now());
-      for (const { id } of remove) {
+      const expired = backupsToRemove(backups, request.keep, now()).map(({ id }) => id);
+      const needed = namesOf(findLosses({ action: 'remove backups', backups, ids: expired }));
+      const remove = expired.filter((id) => !needed.includes(id));
+      for (const id of remove) {
         reportProgress({ phase: `removing backup ${id}` });
         const { key } = await catalog.find(request.cluster.name, id, signal);
         await removeBackup(key, signal);
@@ -207,7 +211,7 @@ export function createBackupRequestActivities(
         signal.throwIfAborted();
         log.warn('unfinished uploads could not be removed from the backup destination', { error: String(error) });
       });
-      return remove.map(({ id }) => id);
+      return remove;
     },
 
     async listBackupKeys(): Promise<readonly BackupKeyView[]> {

@@ -87,8 +87,9 @@ function registerRest(command: Command): void {
     .argument(...clusterArgument)
     .argument(...idArgument)
     .option('-y, --yes', 'do not ask for confirmation')
+    .option('--allow-data-loss', "delete it even if it is the cluster's last usable backup")
     .option(...reasonFlag)
-    .action(async (cluster: string, id: string, flags: { readonly yes?: true }) =>
+    .action(async (cluster: string, id: string, flags: { readonly yes?: true; readonly allowDataLoss?: true }) =>
       (await import('../backup/delete-backup.ts')).deleteBackup(cluster, id, flags),
     );
   command

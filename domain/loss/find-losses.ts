@@ -1,10 +1,12 @@
 import type { Loss } from './loss.ts';
+import { type BackupRemoval, lostWithBackups } from './with-backups.ts';
 import { type ClusterDeletion, lostWithCluster } from './with-cluster.ts';
 import { type MachineRemoval, lostWithMachine } from './with-machine.ts';
 
 /** An action that destroys something, with the facts that were observed for it. */
 export type Destruction =
   | ({ readonly action: 'remove Machine' } & MachineRemoval)
+  | ({ readonly action: 'remove backups' } & BackupRemoval)
   | ({ readonly action: 'delete cluster' } & ClusterDeletion);
 
 /** Returns what an action would destroy. Every path that destroys asks this first, and goes on only if `withoutAgreed` leaves nothing. */
@@ -12,6 +14,8 @@ export function findLosses(destruction: Destruction): readonly Loss[] {
   switch (destruction.action) {
     case 'remove Machine':
       return lostWithMachine(destruction);
+    case 'remove backups':
+      return lostWithBackups(destruction);
     case 'delete cluster':
       return lostWithCluster(destruction);
   }

@@ -1,6 +1,6 @@
 /** One thing that an action would destroy for good. */
 export type Loss = {
-  readonly kind: 'data' | 'protected cluster';
+  readonly kind: 'data' | 'backup' | 'protected cluster';
   /** How messages name it, and how a person agrees to lose it (`mayLose`). */
   readonly name: string;
   /** True if the owner has given it up beforehand, for example by an annotation. */

@@ -22,7 +22,7 @@ test('the last of three control planes is backed up running, restarted and stopp
     const { stdout, stderr } = await installation.run(['backup', 'create', cluster]);
     note(`${state}: ${stderr}`);
     await installation.succeed(['backup', 'verify', cluster, '--restore']);
-    await installation.succeed(['backup', 'delete', cluster, stdout.trim(), '--yes']);
+    await installation.succeed(['backup', 'delete', cluster, stdout.trim(), '--yes', '--allow-data-loss']);
     expect.soft(stderr).not.toContain('log could not be applied');
     return stderr;
   };

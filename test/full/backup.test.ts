@@ -80,7 +80,7 @@ test('the backup key is exported to a file that only its owner can read, and tha
   const wrongKey = await installation.run(['backup', 'verify', cluster, second, '--key', keyFile()]);
   expect([wrongKey.code, wrongKey.stderr]).toEqual([60, expect.stringContaining('encrypted with backup key')]);
   await installation.succeed(['backup', 'verify', cluster, second]);
-  await installation.succeed(['backup', 'delete', cluster, second, '--yes']);
+  await installation.succeed(['backup', 'delete', cluster, second, '--yes', '--allow-data-loss']);
   const file = join(installation.home.root, 'download');
   await installation.succeed(['backup', 'download', cluster, newest, '-f', file]);
   expect((await readFile(file)).equals(await readFile(join(await folderOf(), `${newest}.slipway-backup`)))).toBe(true);

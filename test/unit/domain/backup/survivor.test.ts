@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ListedBackup } from '../../../../domain/backup/backup-view.ts';
+import { findLosses } from '../../../../domain/loss/find-losses.ts';
 import { findAhead, findNewest } from '../../../../domain/backup/newest-backup.ts';
 import { chooseSurvivors, type InspectedMember } from '../../../../domain/backup/survivor.ts';
 import { describeSample, sampleParts } from '../../../integration/backup/sample-backup.ts';
@@ -27,4 +28,15 @@ test('a survivor is behind a backup with a higher revision, unless a recovery ca
   expect(findAhead([good], { revision: 9, recoveredAt: 40 })).toBe('good');
   expect(findAhead([good], { revision: 10 })).toBeUndefined();
   expect(findAhead([good], { revision: 9, recoveredAt: 60 })).toBeUndefined();
+});
+
+test.for<readonly [string, Partial<ListedBackup>, readonly string[]]>([
+  ['usable', {}, []],
+  ['damaged', { damaged: { at: 0, reason: 'cut' } }, ['good']],
+  ['from before a recovery', { beforeRecovery: true }, ['good']],
+  ['of another cluster with that name', { cluster: { installation: 'i', name: 'demo', uid: 'other' } }, ['good']],
+])('deleting a backup is a loss unless another can be used: the other is %s', ([, marks, lost]) => {
+  const own = { ...good, cluster: { installation: 'i', name: 'demo', uid: 'uid' } };
+  const losses = findLosses({ action: 'remove backups', backups: [own, { ...own, id: 'other', ...marks }], ids: ['good'] });
+  expect(losses.map(({ name }) => name)).toEqual(lost);
 });
