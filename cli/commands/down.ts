@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { localHome, prepareHome } from '../../client/local/home.ts';
+import { keepWorkersVariables } from '../local/saved-variables.ts';
 import { stopProcesses } from '../local/stop-process.ts';
 import { stopService } from '../service/control-service.ts';
 import { writeStory } from '../terminal.ts';
@@ -17,6 +18,7 @@ export function register(command: Command): void {
 async function takeDown(flags: { readonly removeService?: true }): Promise<void> {
   const home = localHome();
   prepareHome(home);
+  keepWorkersVariables(home);
   await stopService(home, { remove: flags.removeService === true });
   await stopProcesses(home);
   writeStory('Clusters keep running. To continue unfinished operations: slipway up');

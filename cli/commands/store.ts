@@ -5,6 +5,7 @@ import { ConflictError, UsageError } from '../../client/errors.ts';
 import { localHome, requireStoreAddress, shownStore } from '../../client/local/home.ts';
 import { runningRecord } from '../../client/local/process-record.ts';
 import { shellWord } from '../../client/shell-word.ts';
+import { useSavedVariables } from '../local/saved-variables.ts';
 import { runStoreTool } from '../local/store-tool.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatBytes } from '../render/bytes.ts';
@@ -49,6 +50,7 @@ export function register(command: Command): void {
 }
 
 async function changeKey({ file }: { readonly file?: string }): Promise<void> {
+  useSavedVariables();
   refuseWhileUsed(addressOf(undefined, '').shown, 'and could no longer read it', 'the key was not changed');
   const answer = await runStoreTool(
     { kind: 'changeKey', ...(file !== undefined && { path: resolve(file) }) },
@@ -71,6 +73,7 @@ function refuseWhileUsed(store: string, consequence: string, unchanged: string):
 }
 
 async function copy(flags: CopyFlags): Promise<void> {
+  useSavedVariables();
   const [from, to] = [addressOf(flags.from, '--from'), addressOf(flags.to, '--to')];
   if (from.shown === to.shown) {
     throw new UsageError({ what: `--from and --to are both ${from.shown}`, unchanged: 'nothing was copied' });

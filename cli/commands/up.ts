@@ -12,6 +12,7 @@ import { slipwayVersion } from '../../client/version.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { otherEngineHere } from '../local/other-engine.ts';
 import { parsePort, rememberedPorts } from '../local/ports.ts';
+import { useSavedVariables } from '../local/saved-variables.ts';
 import { ensureTemporalServer } from '../local/temporal-server.ts';
 import { ensureWorker } from '../local/worker.ts';
 import { renderNext } from '../render/next.ts';
@@ -45,6 +46,7 @@ export function register(command: Command): void {
     .description(
       "Starts Temporal's server (with its Web UI) and a worker on this host, and waits until both answer.\n" +
         'Running processes are kept, except a worker of another version, which is replaced. Every stored cluster and fleet is continued.\n' +
+        "The worker's variables, such as SLIPWAY_BACKUPS, stay set until you change them; an empty value removes one.\n" +
         'A new installation is closed: only who can read SLIPWAY_HOME can use it (docs/security.md).\n' +
         'If TEMPORAL_ADDRESS or a profile names a server, only the worker is started.',
     )
@@ -82,7 +84,7 @@ export type RunningInstallation = { readonly installation?: InstallationDescript
 
 /** Starts Temporal and a worker, through the service if there is one. Waits until both answer, and prints to stderr what it started. */
 export async function bringUp(flags: UpFlags, { usesDocker = true, mayCompile = true } = {}): Promise<RunningInstallation> {
-  const home = localHome();
+  const home = useSavedVariables();
   requireStoreAddress(home.store, 'SLIPWAY_STORE');
   choosePorts(home, flags);
   parseSpeed(flags.simulatorSpeed ?? defaultSimulatorSpeed);
@@ -109,7 +111,7 @@ function asksForSimulator(flags: UpFlags): boolean {
 
 async function startProcesses(
   home: LocalHome,
-  flags: UpFlags,
+  flags: UpFlags & HiddenFlags,
   { usesDocker }: { readonly usesDocker: boolean },
 ): Promise<RunningInstallation> {
   const { port, uiPort } = choosePorts(home, flags);
@@ -124,7 +126,7 @@ async function startProcesses(
       // A starting worker compares the clusters with the store, so the simulated ones must be there by then.
       const hasClusters = hasSavedClusters(home);
       if (hasClusters) await startSimulator();
-      const worker = await ensureWorker(home, session);
+      const worker = await ensureWorker(home, session, flags.supervised === true);
       tell('worker', worker);
       if (worker.replaced !== undefined) {
         writeStory(

@@ -16,6 +16,7 @@ import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
 import { workflowGeneration } from '../../workflows/contracts/contracts.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { hasCodeChangedSince } from './changed-code.ts';
+import { keepWorkersVariables, knownVariables, mergeVariables, refuseOtherVariables, saveLasting } from './saved-variables.ts';
 import { stopRecorded, WORKER_GRACE_MS } from './stop-process.ts';
 
 /**
@@ -33,13 +34,21 @@ export type RunningWorker = {
 };
 
 /**
- * Starts the local worker, unless it is already running, and waits until it answers.
- * @throws ConflictError if a running worker is newer, or uses another Temporal server or store; SetupError if it ends or does not answer
+ * Starts the local worker, unless it is already running, and waits until it answers. Saves its variables once it has accepted them.
+ * @param isSupervised true in the service, whose variables `up --service` saves
+ * @throws ConflictError if a running worker is newer, or has other settings; SetupError if it ends or does not answer
  */
-export async function ensureWorker(home: LocalHome, session: TemporalSession): Promise<RunningWorker> {
+export async function ensureWorker(home: LocalHome, session: TemporalSession, isSupervised: boolean): Promise<RunningWorker> {
   const { address, namespace } = session.target;
   const running = runningRecord(home, 'worker');
-  if (running === undefined) return startWorker(home, session);
+  const known = knownVariables(home);
+  const wanted = mergeVariables(known, process.env);
+  const start = async (): Promise<RunningWorker> => {
+    const worker = await startWorker(home, session);
+    if (!isSupervised) saveLasting(home, known, wanted);
+    return worker;
+  };
+  if (running === undefined) return start();
   if (running.address !== address || running.namespace !== namespace) {
     throw new ConflictError({
       what: `the running worker (process ${running.pid}) serves Temporal at ${running.address}, namespace ${running.namespace}`,
@@ -63,9 +72,11 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
     });
   }
   if (isReplaced) {
+    keepWorkersVariables(home);
     await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS });
-    return { ...(await startWorker(home, session)), replaced: running.version };
+    return { ...(await start()), replaced: running.version };
   }
+  if (!isSupervised) refuseOtherVariables(home, known, wanted);
   return { record: running, started: false, installation: await answerWhenPolling(session, running) };
 }
 

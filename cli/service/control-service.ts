@@ -8,11 +8,12 @@ import { readRecord, runningRecord } from '../../client/local/process-record.ts'
 import { lastLogLines, readJsonFields } from '../../client/local/read-files.ts';
 import { isConfigured } from '../../client/temporal/target.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
+import { compareVariables, knownVariables, mergeVariables, saveLasting, saveVariables, variablesFile } from '../local/saved-variables.ts';
 import { stopProcesses } from '../local/stop-process.ts';
 import { refuseDowngrade } from '../local/worker.ts';
 import { writeStory, writeSuccess, writeWarning } from '../terminal.ts';
 import { isInstalled, serviceManager as manager, serviceName } from './service-manager.ts';
-import { compareVariables, mergeVariables, readSettings, settingsFile, type ServiceSettings } from './service-settings.ts';
+import { readSettings, settingsFile, type ServiceSettings } from './service-settings.ts';
 import { resultFile, serviceLog } from './supervise.ts';
 
 /** Total time for which the service's main process may be missing while the CLI waits for a start. */
@@ -23,13 +24,14 @@ const program = join(productRoot, 'cli', 'bin.mjs');
 const unchanged = 'nothing was installed, started or stopped';
 
 /**
- * Installs or updates the service with the variables of `shell`, and waits until Temporal and the worker answer. Restarts running
+ * Installs or updates the service with the known variables and those of `shell`, and waits until Temporal and the worker answer. Restarts running
  * processes, so that a missing setting shows now and not at the next boot.
  * @throws UsageError, ConflictError or SetupError
  */
 export async function installService(home: LocalHome, shell: NodeJS.ProcessEnv): Promise<void> {
   const [name, isUpdate] = [serviceName(home), isInstalled(home)];
-  const variables = mergeVariables(existsSync(settingsFile(home)) && isUpdate ? readSettings(home).variables : {}, shell);
+  const known = knownVariables(home);
+  const variables = mergeVariables(known, shell);
   if ('SLIPWAY_STORE_KEY' in variables) {
     throw new UsageError({
       what: 'the service does not take SLIPWAY_STORE_KEY, because it would have to write that key to disk',
@@ -40,12 +42,12 @@ export async function installService(home: LocalHome, shell: NodeJS.ProcessEnv):
   refuseDowngrade(runningRecord(home, 'worker'));
   refuseOtherWorker(home, variables, isUpdate);
   await manager.prepare();
-  const settings: ServiceSettings = { version: 1, node: process.execPath, program, variables };
+  const settings: ServiceSettings = { version: 1, node: process.execPath, program };
   writeManagerFile(manager.file(name), manager.render(name, [settings.node, program, 'up', '--supervise', home.root]));
+  saveVariables(home, variables, known);
   writePrivateFile(settingsFile(home), `${JSON.stringify(settings, undefined, 2)}\n`);
   manager.enable(name);
   writeSuccess(`service ${name} ${isUpdate ? 'updated' : 'installed'}: ${manager.name} starts it ${manager.starts} and after a crash`);
-  writeStory(`  variables saved in ${settingsFile(home)}: ${Object.keys(variables).toSorted().join(', ')}`);
   await manager.stop(name);
   if ((runningRecord(home, 'worker') ?? runningRecord(home, 'temporal')) !== undefined) await stopProcesses(home);
   await requestStart(home);
@@ -56,7 +58,8 @@ function refuseOtherWorker(home: LocalHome, variables: NodeJS.ProcessEnv, isUpda
   const worker = runningRecord(home, 'worker');
   if (worker === undefined) return;
   const losesStore = worker.store !== undefined && worker.store !== shownStore(localHome({ ...variables, SLIPWAY_HOME: home.root }));
-  const losesServer = !isUpdate && !isConfigured() && worker.address !== readRecord(home, 'temporal')?.address;
+  const losesServer =
+    !isUpdate && !isConfigured() && !('TEMPORAL_ADDRESS' in variables) && worker.address !== readRecord(home, 'temporal')?.address;
   if (!losesStore && !losesServer) return;
   const used = losesStore ? `the store in ${worker.store}` : `Temporal at ${worker.address}`;
   throw new ConflictError({
@@ -82,11 +85,12 @@ function writeManagerFile(path: string, content: string): void {
  */
 export async function startService(home: LocalHome, shell: NodeJS.ProcessEnv): Promise<void> {
   const settings = readSettings(home);
-  const { conflicts, others } = compareVariables(settings.variables, shell);
+  const saved = knownVariables(home);
+  const { conflicts, others } = compareVariables(saved, mergeVariables(saved, shell));
   const conflict = (what: string): ConflictError =>
     new ConflictError({
       what,
-      where: settingsFile(home),
+      where: `${settingsFile(home)}, ${variablesFile(home)}`,
       unchanged,
       next: ['slipway up --service   (with the same variables and flags; updates the service)'],
     });
@@ -126,7 +130,7 @@ async function requestStart(home: LocalHome): Promise<void> {
 }
 
 /**
- * Stops the service, if there is one. With `remove`, also deletes it and its saved variables.
+ * Stops the service, if there is one. With `remove`, also deletes it and the saved variables that only a service needs.
  * @throws SetupError
  */
 export async function stopService(home: LocalHome, { remove }: { readonly remove: boolean }): Promise<void> {
@@ -137,5 +141,7 @@ export async function stopService(home: LocalHome, { remove }: { readonly remove
     const stays = `; it starts again ${manager.starts}. To remove it: slipway down --remove-service`;
     writeSuccess(`service ${name} stopped${remove ? ' and removed' : stays}`);
   } else if (remove) writeSuccess(`no service is installed for ${home.root}`);
-  if (remove) for (const path of [settingsFile(home), resultFile(home)]) rmSync(path, { force: true });
+  if (!remove || !existsSync(settingsFile(home))) return;
+  saveLasting(home);
+  for (const path of [settingsFile(home), resultFile(home)]) rmSync(path, { force: true });
 }

@@ -7,6 +7,7 @@ import { processIdentity } from '../../client/local/process-identity.ts';
 import { isRunning, readRecord, removeRecord, runningRecord, writeRecord, type ProcessRecord } from '../../client/local/process-record.ts';
 import { slipwayVersion } from '../../client/version.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
+import { knownVariables, type Variables } from '../local/saved-variables.ts';
 import { stopProcesses, webUiProcesses } from '../local/stop-process.ts';
 import { withSignalHandler } from '../signals.ts';
 import { writeStory } from '../terminal.ts';
@@ -16,6 +17,7 @@ import { readSettings, type ServiceSettings } from './service-settings.ts';
 const POLL_MS = 1_000;
 const [FIRST_RETRY_MS, LONGEST_RETRY_MS] = [5_000, 60_000];
 
+type Start = ServiceSettings & { readonly variables: Variables };
 type UpResult = { readonly succeeded: boolean; readonly output: string };
 
 /** Returns the file with `{ succeeded }` of the service's latest start. The CLI deletes it to request another start. */
@@ -25,7 +27,7 @@ export const serviceLog = (home: LocalHome): string => join(home.logs, 'service.
 
 /** Runs the main process of the service: starts Temporal and the worker whenever one is missing, and stops them at SIGTERM. */
 export async function supervise(home: LocalHome): Promise<void> {
-  const settings = readSettings(home);
+  const settings: Start = { ...readSettings(home), variables: knownVariables(home) };
   prepareHome(home);
   rmSync(resultFile(home), { force: true });
   // Without a listener, output that cannot be written, as on a full disk, would end the service.
@@ -53,7 +55,7 @@ export async function supervise(home: LocalHome): Promise<void> {
 /** Never gives up, because at boot the network, Docker or PostgreSQL may start later, and a user's service cannot depend on them. */
 async function keepRunning(
   home: LocalHome,
-  { settings, record }: { readonly settings: ServiceSettings; readonly record: ProcessRecord },
+  { settings, record }: { readonly settings: Start; readonly record: ProcessRecord },
   signal: AbortSignal,
 ): Promise<void> {
   let [failures, retryAt] = [0, 0];
@@ -102,7 +104,7 @@ function hasCrashed(home: LocalHome): boolean {
 }
 
 /** Runs `slipway up` in a new process, because Slipway's code may have been upgraded since the service started. */
-function runUp(home: LocalHome, { node, program, variables }: ServiceSettings, signal: AbortSignal): Promise<UpResult> {
+function runUp(home: LocalHome, { node, program, variables }: Start, signal: AbortSignal): Promise<UpResult> {
   const env = { ...process.env, ...variables, SLIPWAY_HOME: home.root };
   return new Promise((resolve) => {
     execFile(node, [program, 'up', '--supervised'], { env, signal }, (error, _stdout, stderr) =>

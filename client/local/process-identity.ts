@@ -8,6 +8,19 @@ export function processIdentity(pid: number): string | undefined {
   return process.platform === 'linux' ? linuxIdentity(pid) : psIdentity(pid);
 }
 
+/** Returns the environment with which one of the user's processes was started; nothing if the system does not show it. */
+export function processEnvironment(pid: number): NodeJS.ProcessEnv {
+  try {
+    const entries =
+      process.platform === 'linux'
+        ? readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
+        : ps(pid, '-wwE', '-o', 'command=').split(/ (?=\w+=)/);
+    return Object.fromEntries(entries.map((entry) => entry.split(/=(.*)/s, 2)));
+  } catch {
+    return {};
+  }
+}
+
 function linuxIdentity(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -23,11 +36,15 @@ function linuxIdentity(pid: number): string | undefined {
   }
 }
 
-function psIdentity(pid: number): string | undefined {
+function ps(pid: number, ...flags: readonly string[]): string {
   // Imports node:child_process lazily, because Linux does not need it and loading it would delay every command.
   const { execFileSync } = process.getBuiltinModule('node:child_process');
+  return execFileSync('ps', [...flags, '-p', String(pid)], { encoding: 'utf8', timeout: 5_000 }).trim();
+}
+
+function psIdentity(pid: number): string | undefined {
   try {
-    const line = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8', timeout: 5_000 }).trim();
+    const line = ps(pid, '-o', 'stat=,lstart=');
     return line === '' || line.startsWith('Z') ? undefined : line.replace(/^\S+\s+/, '');
   } catch {
     return undefined;

@@ -115,7 +115,7 @@ test('up --service moves the running processes into the service, and saves secre
   for (const pid of [worker, temporal]) expect(await asRoot(`cat /proc/${pid}/cgroup`)).toMatch(/slipway-\w{8}\.service/);
   expect((await slipway('status')).stdout).toContain('systemd starts it at boot and after a crash');
   expect(`${output}${await processes()}${await asRoot('journalctl')}`).not.toContain(secret);
-  expect(await asRoot(`grep -rlZ ${secret} /home/lender | xargs -0 stat -c '%a %n'`)).toBe(`600 ${home}/service.json`);
+  expect(await asRoot(`grep -rlZ ${secret} /home/lender | xargs -0 stat -c '%a %n'`)).toBe(`600 ${home}/variables.json`);
 });
 
 test.each([
@@ -195,7 +195,7 @@ test('status reports that lingering was switched off, and up --service enables i
   await untilUp();
 });
 
-test('down --remove-service leaves no process, unit or saved variable', async () => {
+test('down --remove-service leaves no process or unit', async () => {
   await succeed('down --remove-service');
   expect(await processes()).toBe('');
   expect(await asRoot("find /home/lender -name '*.service' -o -name service.json")).toBe('');
