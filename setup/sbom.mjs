@@ -30,7 +30,7 @@ export async function describePart(part) {
   const modules = new Map();
   for (const program of part.programs) {
     const file = await readFile(programPath(part, program));
-    const start = file.lastIndexOf('\xff Go buildinf:', undefined, 'latin1');
+    const start = file.lastIndexOf('\xff Go buildinf:', 'latin1');
     const text = start < 0 ? '' : file.toString('latin1', start, file.indexOf('\nbuild\t', start));
     modules.set('stdlib', { name: 'stdlib', version: /go(1\.[\d.]+)/.exec(text)?.[1] ?? '' });
     // A line with "=>" has the version that has replaced the one before it.

@@ -1,6 +1,6 @@
-import { Readable } from 'node:stream';
-import { DecompressionStream, ReadableStream } from 'node:stream/web';
+import { pipeline, Readable } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
+import { createGunzip } from 'node:zlib';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { settleSafeguards } from '../../domain/commands/settle-safeguards.ts';
@@ -160,7 +160,7 @@ function createToolsReader(software: HostSoftware): (wanted: Software) => Promis
 }
 
 async function pickTools({ read }: SoftwareFile): Promise<readonly Uint8Array[]> {
-  const archive = ReadableStream.from(read()).pipeThrough(new DecompressionStream('gzip'));
+  const archive = pipeline(read(), createGunzip(), () => undefined);
   const pieces: Uint8Array[] = [];
   for await (const piece of pickFromTar(archive, ownTools)) pieces.push(piece);
   return pieces;

@@ -139,20 +139,18 @@ export const findIgnoredMetadata = ({ kind, document }: Resource): readonly Warn
     [...meta, 'labels'],
     [...meta, 'annotations'],
   ]);
-  return (
-    paths
-      // Gives no warning for the cluster-name label and the label for `clusterctl move`, because every object may have them.
-      .filter((path) =>
-        Object.keys(textsAt(document, path)).some((key) => key !== CLUSTER_LABEL && key !== MOVE_LABEL && key !== ONLY_ANNOTATION[kind]),
-      )
-      .map((path) => ({
-        path,
-        wrong: notUsed(
-          `${path.at(-1)} of ${withArticle(kind)} have no effect`,
-          kind === 'SSHHostPool'
-            ? 'put labels on its hosts'
-            : 'put them on the Cluster, in machineTemplate.metadata of the KubeadmControlPlane, or in template.metadata of a MachineDeployment',
-        ),
-      }))
-  );
+  return paths
+    // Gives no warning for the cluster-name label and the label for `clusterctl move`, because every object may have them.
+    .filter((path) =>
+      Object.keys(textsAt(document, path)).some((key) => key !== CLUSTER_LABEL && key !== MOVE_LABEL && key !== ONLY_ANNOTATION[kind]),
+    )
+    .map((path) => ({
+      path,
+      wrong: notUsed(
+        `${path.at(-1)} of ${withArticle(kind)} have no effect`,
+        kind === 'SSHHostPool'
+          ? 'put labels on its hosts'
+          : 'put them on the Cluster, in machineTemplate.metadata of the KubeadmControlPlane, or in template.metadata of a MachineDeployment',
+      ),
+    }));
 };

@@ -63,7 +63,7 @@ const pieces = [
   '\uFEFF',
   '😀',
 ];
-const texts = [...pieces, ...fc.sample(fc.string({ unit: fc.constantFrom(...pieces), maxLength: 5 }), { seed: 1, numRuns: 1500 })];
+const texts = [...pieces, ...(await fc.sample(fc.string({ unit: fc.constantFrom(...pieces), maxLength: 5 }), { seed: 1, numRuns: 1500 }))];
 
 beforeAll(async () => {
   live = await startBareCluster();

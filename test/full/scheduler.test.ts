@@ -5,7 +5,7 @@ import { findDifferences } from '../judge/compare.ts';
 import { anyQuestion } from '../judge/questions.ts';
 
 test("the autoscaler's predicates agree with the real Kubernetes scheduler on 5,000 random Pods", async () => {
-  const questions = fc.sample(anyQuestion, { numRuns: 5000, seed: 2 });
+  const questions = await fc.sample(anyQuestion, { numRuns: 5000, seed: 2 });
   const answers = await askScheduler(questions);
   expect(answers).toHaveLength(questions.length);
   const different = questions.flatMap((question, index) => {

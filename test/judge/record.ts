@@ -20,6 +20,6 @@ function isClose(answer: SchedulerAnswer): boolean {
   return true;
 }
 
-const questions = fc.sample(anyQuestion, { numRuns: 4000, seed: 1 });
+const questions = await fc.sample(anyQuestion, { numRuns: 4000, seed: 1 });
 const answers = await askScheduler(questions);
 await writeAnswers(questions.map((question, index) => [question, answers[index] ?? {}] as const).filter(([, answer]) => isClose(answer)));

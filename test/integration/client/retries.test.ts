@@ -1,4 +1,4 @@
-import { createServer } from 'node:http2';
+import { createServer, type ServerHttp2Stream } from 'node:http2';
 import { inspect } from 'node:util';
 import { isGrpcCancelledError } from '@temporalio/client';
 import { expect, onTestFinished, test } from 'vitest';
@@ -10,7 +10,7 @@ const [NOT_FOUND, RESOURCE_EXHAUSTED, UNIMPLEMENTED] = [5, 8, 12];
 
 /** Opens a session with a server that ends each query with the gRPC status that `answer` returns. */
 async function sessionWith(answer: () => number): Promise<TemporalSession> {
-  const server = createServer().on('stream', (stream, headers) => {
+  const server = createServer().on('stream', (stream: ServerHttp2Stream, headers) => {
     const status = headers[':path']?.endsWith('/QueryWorkflow') === true ? answer() : UNIMPLEMENTED;
     stream.respond({ 'content-type': 'application/grpc', 'grpc-status': String(status) }, { endStream: true });
   });

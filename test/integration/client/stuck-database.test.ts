@@ -1,4 +1,4 @@
-import { createServer } from 'node:http2';
+import { createServer, type ServerHttp2Stream } from 'node:http2';
 import { expect, onTestFinished, test } from 'vitest';
 import { hasStuckDatabase } from '../../../client/temporal/stuck-database.ts';
 import { listen } from '../../listen.ts';
@@ -7,7 +7,7 @@ import { listen } from '../../listen.ts';
 async function serve(errors: readonly { readonly status: number; readonly message: string }[]): Promise<string> {
   let asked = 0;
   const server = createServer();
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     const { status, message } = errors[Math.min(asked, errors.length - 1)] ?? { status: 0, message: '' };
     asked += 1;
     stream.respond(

@@ -46,8 +46,8 @@ function happen(drive: Drive, event: Happening): unknown {
   }
 }
 
-test('the simulated etcd always has at most one learner and one leader, which is a connected voter with a majority', () => {
-  fc.assert(
+test('the simulated etcd always has at most one learner and one leader, which is a connected voter with a majority', async () => {
+  await fc.assert(
     fc.property(history, ({ voters: count, happenings }) => {
       const drive = runningCluster(count);
       for (const event of happenings) {
@@ -64,9 +64,9 @@ test('the simulated etcd always has at most one learner and one leader, which is
   );
 });
 
-test('no membership change that the simulated etcd accepts loses its majority', () => {
+test('no membership change that the simulated etcd accepts loses its majority', async () => {
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(history, ({ voters: count, happenings }) => {
       const drive = runningCluster(count);
       for (const event of happenings) {
@@ -83,9 +83,9 @@ test('no membership change that the simulated etcd accepts loses its majority', 
   expect(accepted).toBeGreaterThan(0);
 });
 
-test("advancing the simulator's clock in one long step has the same result as several short steps", () => {
+test("advancing the simulator's clock in one long step has the same result as several short steps", async () => {
   const shortSteps = fc.array(fc.integer({ min: 1, max: 30_000 }), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(history, shortSteps, ({ voters: count, happenings }, steps) => {
       const drive = runningCluster(count, 1);
       for (const event of happenings) happen(drive, event);
@@ -97,8 +97,8 @@ test("advancing the simulator's clock in one long step has the same result as se
   );
 });
 
-test('a simulated cluster behaves the same after its state was saved as JSON and loaded', () => {
-  fc.assert(
+test('a simulated cluster behaves the same after its state was saved as JSON and loaded', async () => {
+  await fc.assert(
     fc.property(history, ({ voters: count, happenings }) => {
       const drive = runningCluster(count, 1);
       for (const event of happenings) happen(drive, event);

@@ -14,8 +14,8 @@ const text = fc.string({ unit: fc.constantFrom('a', 'ü', '€', '😀', '\n', '
 const sizes = fc.array(fc.integer({ min: 0, max: 7 }));
 
 describe("keeping the tail of a command's output", () => {
-  it("the kept tail of a command's output consists of whole characters", () => {
-    fc.assert(
+  it("the kept tail of a command's output consists of whole characters", async () => {
+    await fc.assert(
       fc.property(text, sizes, fc.integer({ min: 4, max: 20 }), (whole, chunks, limit) => {
         const tail = createOutputTail(limit);
         cutUp(Buffer.from(whole), chunks).forEach(tail.append);
@@ -40,8 +40,8 @@ describe("keeping the tail of a command's output", () => {
 });
 
 describe("splitting a command's output into lines", () => {
-  it("splitting a command's output into lines returns every line once, whatever the size of the arriving pieces", () => {
-    fc.assert(
+  it("splitting a command's output into lines returns every line once, whatever the size of the arriving pieces", async () => {
+    await fc.assert(
       fc.property(text, sizes, (whole, chunks) => {
         const lines: string[] = [];
         const splitter = createLineSplitter((line) => lines.push(line));
@@ -77,9 +77,9 @@ const frame = fc.record({
 });
 
 describe("the reader of a remote command's framed output", () => {
-  it("the reader of a remote command's framed output reads all frames, in pieces of any size and after any other text", () => {
+  it("the reader of a remote command's framed output reads all frames, in pieces of any size and after any other text", async () => {
     const chatter = fc.constantFrom('', 'Welcome!\n', 'o 3\nabc');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(frame), chatter, fc.array(fc.integer({ min: 1, max: 50 })), (frames, before, chunks) => {
         const bytes = Buffer.concat([Buffer.from(before), encode(frames)]);
         expect(cutUp(bytes, chunks).flatMap(createFrameReader())).toEqual(frames);

@@ -93,8 +93,8 @@ describe('scrubbing secrets from a text', () => {
   );
   const noise = fc.string({ unit: fc.constantFrom('a', 'Z', '3', ' ', '\n', '"', '\\', ':', '=', '-', '.', '{', '}', 'token', 'ü') });
 
-  it('scrubbing secrets removes a secret anywhere in a text, and changes nothing the second time', () => {
-    fc.assert(
+  it('scrubbing secrets removes a secret anywhere in a text, and changes nothing the second time', async () => {
+    await fc.assert(
       fc.property(noise, secret, noise, (before, hidden, after) => {
         const clean = scrub(`${before}\n${hidden}\n${after}`);
         for (const line of hidden.split('\n').filter((part) => !part.startsWith('-----'))) {
@@ -105,7 +105,7 @@ describe('scrubbing secrets from a text', () => {
     );
   });
 
-  it('scrubbing secrets keeps JSON valid', () => {
+  it('scrubbing secrets keeps JSON valid', async () => {
     const value = fc.oneof(
       noise,
       secret,
@@ -114,7 +114,7 @@ describe('scrubbing secrets from a text', () => {
       fc.constant(null),
     );
     const key = fc.constantFrom('token', 'password', 'client-key-data', 'message', 'certificateKey');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(key, value), fc.boolean(), (object, nested) => {
         const text = JSON.stringify(nested ? { body: JSON.stringify(object) } : object);
         expect(() => JSON.parse(scrub(text))).not.toThrow();

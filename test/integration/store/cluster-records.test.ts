@@ -27,7 +27,7 @@ test('saving an older version of a cluster record changes nothing', async () => 
 test('the highest version of a cluster record wins, whatever the order of writes and even if they are simultaneous', async () => {
   const versions = fc.array(fc.integer({ min: 0, max: 2_000_000 }), { minLength: 1, maxLength: 12 });
   await fc.assert(
-    fc.asyncProperty(versions, fc.boolean(), async (arrivals, together) => {
+    fc.property(versions, fc.boolean(), async (arrivals, together) => {
       const { records, store, installation } = await openTestStore();
       const save = (version: number) => records.save(sampleRecord({ installation, version, machines: [`m-${version}`] }));
       if (together) await Promise.all(arrivals.map(save));

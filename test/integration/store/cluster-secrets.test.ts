@@ -73,7 +73,7 @@ test.each(['a/b', '../x', '', 'A'])("the store refuses %j as a Machine's UID", a
 test('equal secret texts get the same reference, which resolves to the text', async () => {
   const { secrets } = await openTestStore();
   await fc.assert(
-    fc.asyncProperty(fc.string({ unit: anyCharacter }), async (plain) => {
+    fc.property(fc.string({ unit: anyCharacter }), async (plain) => {
       const ref = await secrets.internSecret('uid-1', plain);
       expect(ref).toMatch(/^uid-1\/[0-9a-f]{64}$/);
       expect(await secrets.internSecret('uid-1', plain)).toBe(ref);

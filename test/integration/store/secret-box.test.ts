@@ -24,8 +24,8 @@ function refusal(open: () => unknown): Error {
   throw new Error('it opened');
 }
 
-test('decrypting a stored secret returns the text that was encrypted', () => {
-  fc.assert(
+test('decrypting a stored secret returns the text that was encrypted', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 3000 }), fc.string(), (plain, context) => {
       expect([...box.decrypt(box.encrypt(plain, context), context)]).toEqual([...plain]);
     }),

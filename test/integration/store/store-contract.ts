@@ -71,7 +71,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       expect(await store.getEnd('log', 5)).toBeUndefined();
       const line = fc.stringMatching(/^[a-z]{0,12}$/);
       await fc.assert(
-        fc.asyncProperty(line, fc.array(line, { maxLength: 5 }), fc.integer({ min: 1, max: 50 }), async (first, lines, bytes) => {
+        fc.property(line, fc.array(line, { maxLength: 5 }), fc.integer({ min: 1, max: 50 }), async (first, lines, bytes) => {
           await store.put('log', Buffer.from(first));
           for (const one of lines) await store.appendLine('log', one);
           expect(text(await store.getEnd('log', bytes))).toBe(text(await store.get('log'))?.slice(-bytes));
@@ -94,7 +94,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       );
       const prefix = fc.constantFrom('', 'a', 'a/', 'a/b', 'ab', 'a-', 'a.b/', 'none/', '0/a/en');
       await fc.assert(
-        fc.asyncProperty(keys, prefix, async (all, start) => {
+        fc.property(keys, prefix, async (all, start) => {
           const store = await open();
           for (const one of all) await store.put(one, Buffer.from(one));
           const before = all.filter((one) => one.startsWith(start)).toSorted((a, b) => (a < b ? -1 : 1));

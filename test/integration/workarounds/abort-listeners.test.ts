@@ -1,5 +1,5 @@
 import { getEventListeners, once } from 'node:events';
-import { createServer } from 'node:http2';
+import { createServer, type ServerHttp2Stream } from 'node:http2';
 import { Connection } from '@temporalio/client';
 import { expect, onTestFinished, test } from 'vitest';
 import { cancelCallsOn } from '../../../activities/temporal/cancel-calls.ts';
@@ -9,7 +9,7 @@ const NOT_FOUND = '5';
 
 /** Connects to a server that answers every call with an error, or never. */
 async function connect({ answers }: { readonly answers: boolean }) {
-  const server = createServer().on('stream', (stream) => {
+  const server = createServer().on('stream', (stream: ServerHttp2Stream) => {
     if (answers) stream.respond({ 'content-type': 'application/grpc', 'grpc-status': NOT_FOUND }, { endStream: true });
   });
   const connection = Connection.lazy({ address: `127.0.0.1:${await listen(server)}` });

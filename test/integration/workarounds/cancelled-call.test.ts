@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { createServer } from 'node:http2';
+import { createServer, type ServerHttp2Stream } from 'node:http2';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
@@ -9,7 +9,7 @@ const program = fileURLToPath(new URL('close-before-retry.ts', import.meta.url))
 const RESOURCE_EXHAUSTED = '8';
 
 test("Temporal's client still throws an uncaught error if its connection closes before a retry", async () => {
-  const server = createServer().on('stream', (stream) => {
+  const server = createServer().on('stream', (stream: ServerHttp2Stream) => {
     stream.respond({ 'content-type': 'application/grpc', 'grpc-status': RESOURCE_EXHAUSTED }, { endStream: true });
   });
   onTestFinished(() => void server.close());

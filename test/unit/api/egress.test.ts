@@ -67,14 +67,14 @@ test("NO_PROXY has the cluster's networks, domain, endpoint and Machines", () =>
   );
 });
 
-test("a shell reads any password from the proxy's variables as it was written", () => {
+test("a shell reads any password from the proxy's variables as it was written", async () => {
   const egress = { proxy: { url, noProxy: [], credentials: { plain: '' } }, registries: [] };
   const property = fc.property(fc.string({ minLength: 1 }), (password) => {
     const [file] = renderForSystem(egress, { text, login: () => ({ username: 'ada', password }) }, []);
     const read = execFileSync('sh', ['-c', `${file?.content}printf %s "$HTTPS_PROXY"`], { encoding: 'utf8' });
     expect(decodeURIComponent(new URL(read).password)).toBe(password);
   });
-  fc.assert(property, { numRuns: 30, examples: [[`'"$(id)\n\\`]] });
+  await fc.assert(property, { numRuns: 30, examples: [[`'"$(id)\n\\`]] });
 });
 
 test('a mirror gets the settings of the entry for its own host, and only root reads logins', () => {

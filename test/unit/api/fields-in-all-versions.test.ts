@@ -62,7 +62,7 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
     },
   );
 
-  test('any combination of supported fields has the same effect in v1beta2 and in Dev kinds as in v1beta1', () => {
+  test('any combination of supported fields has the same effect in v1beta2 and in Dev kinds as in v1beta1', async () => {
     const fields = listFields('honoured').filter(isEverywhere);
     // One manifest cannot mix Docker and SSH kinds, so each random choice of fields leaves one of the two out.
     const anyFields = ['Docker', 'SSH'].map((other) =>
@@ -76,7 +76,7 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
       const cluster = clusterIn(documents);
       for (const convert of Object.values(FORMS)) expect(clusterIn(documents.map(convert))).toEqual(cluster);
     });
-    expect(() => assert(isSame, { numRuns: howMany(15) })).not.toThrow();
+    await expect(assert(isSame, { numRuns: howMany(15) })).resolves.toBeUndefined();
   });
 
   test.for(['full.yaml', 'shape-e2e.yaml', 'shape-development.yaml'])('%s has the same effect in all API versions and kinds', (name) => {

@@ -46,7 +46,7 @@ describe('generateManifest', () => {
     expect(warnings).toEqual([]);
   });
 
-  test('for any valid options, the generated manifest describes the requested cluster', () => {
+  test('for any valid options, the generated manifest describes the requested cluster', async () => {
     const anyOptions = record({
       name: stringMatching(/^[a-z]([a-z0-9-]{0,40}[a-z0-9])?$/),
       kubernetesVersion: stringMatching(/^v1\.(3[0-9])\.([0-9]|1[0-9])(-rc\.[0-9])?$/),
@@ -68,7 +68,7 @@ describe('generateManifest', () => {
       expect(cluster.machineDeployments[0]?.version).toBe(options.kubernetesVersion);
       expect(generateManifest({ ...options, apiVersion })).toBe(text);
     });
-    expect(() => assert(isFaithful, { numRuns: howMany(30) })).not.toThrow();
+    await expect(assert(isFaithful, { numRuns: howMany(30) })).resolves.toBeUndefined();
   });
 });
 

@@ -11,11 +11,11 @@ const anyNetwork = tuple(integer({ min: 0, max: 2 ** 32 - 1 }), integer({ min: 0
 const leadingBits = ({ address, prefix }: Network): string => address.toString(2).padStart(32, '0').slice(0, prefix);
 
 describe('IPv4 networks', () => {
-  test('formatNetwork writes a network so that parseNetwork reads the same one', () => {
+  test('formatNetwork writes a network so that parseNetwork reads the same one', async () => {
     const isStable = property(anyNetwork, (network) => {
       expect(parseNetwork(formatNetwork(network))).toEqual(network);
     });
-    expect(() => assert(isStable)).not.toThrow();
+    await expect(assert(isStable)).resolves.toBeUndefined();
   });
 
   test.for([
@@ -37,22 +37,22 @@ describe('IPv4 networks', () => {
     expect(parseNetwork(text)).toBeUndefined();
   });
 
-  test('two networks overlap if one contains the other, in either order', () => {
+  test('two networks overlap if one contains the other, in either order', async () => {
     const isPrefix = property(anyNetwork, anyNetwork, (a, b) => {
       const [left, right] = [leadingBits(a), leadingBits(b)];
       expect(overlaps(a, b)).toBe(left.startsWith(right) || right.startsWith(left));
       expect(overlaps(b, a)).toBe(overlaps(a, b));
     });
-    expect(() => assert(isPrefix, { numRuns: 500 })).not.toThrow();
+    await expect(assert(isPrefix, { numRuns: 500 })).resolves.toBeUndefined();
   });
 
-  test('the error for a small Pod network proposes the longest prefix that is large enough', () => {
+  test('the error for a small Pod network proposes the longest prefix that is large enough', async () => {
     const isProposed = property(integer({ min: 1, max: 100 }), integer({ min: 20, max: 30 }), (machines, nodeMask) => {
       const at = (prefix: number) => checkPodNetworkSize({ address: 0, prefix }, nodeMask, machines);
       const proposed = Number(/\/(\d+)/.exec(at(nodeMask + 1)?.expected ?? '')?.[1]);
       expect(at(proposed)).toBeUndefined();
       expect(at(proposed + 1)).toBeDefined();
     });
-    expect(() => assert(isProposed)).not.toThrow();
+    await expect(assert(isProposed)).resolves.toBeUndefined();
   });
 });

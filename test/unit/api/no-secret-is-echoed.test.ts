@@ -119,12 +119,12 @@ describe('secrets of a manifest in messages', () => {
     expect(findEchoes(text)).toEqual([]);
   });
 
-  test("messages show no secret after random edits of the manifest's lines", () => {
+  test("messages show no secret after random edits of the manifest's lines", async () => {
     const anyManifest = constantFrom(...Object.values(MANIFESTS));
     const isSilent = property(anyManifest, array(anyMutation, { minLength: 1, maxLength: 4 }), (text, mutations) => {
       expect(findEchoes(mutate(text, mutations))).toEqual([]);
     });
-    expect(() => assert(isSilent, { numRuns: howMany(50, 5000) })).not.toThrow();
+    await expect(assert(isSilent, { numRuns: howMany(50, 5000) })).resolves.toBeUndefined();
   });
 });
 
@@ -154,7 +154,7 @@ test('a password of digits in a variable is not shown in the advice to quote it'
 });
 
 describe('any text as a manifest', () => {
-  test('parseManifest returns a result for any text, and never throws', () => {
+  test('parseManifest returns a result for any text, and never throws', async () => {
     const anyToken = constantFrom(...(PLANTED.match(/\w+|\s+|[^\w\s]/g) ?? ['']));
     const anyText = oneof(
       string({ unit: anyCharacter }),
@@ -164,6 +164,6 @@ describe('any text as a manifest', () => {
       const result = parseManifest(text);
       expect(result.ok ? 1 : result.problems.length).toBeGreaterThan(0);
     });
-    expect(() => assert(isAnswered, { numRuns: howMany(50, 5000) })).not.toThrow();
+    await expect(assert(isAnswered, { numRuns: howMany(50, 5000) })).resolves.toBeUndefined();
   });
 });

@@ -20,8 +20,8 @@ function refusal(open: () => unknown): Error {
   throw new Error('it opened');
 }
 
-test('decrypting a sealed box returns the bytes that were encrypted, for any bytes and any context string', () => {
-  fc.assert(
+test('decrypting a sealed box returns the bytes that were encrypted, for any bytes and any context string', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 2000 }), fc.string(), (plain, context) => {
       expect([...unseal(keys.privateKey, seal(keys.publicKey, plain, context), context)]).toEqual([...plain]);
     }),
@@ -73,8 +73,8 @@ test('the error for a box that was encrypted for another key names both keys', (
   );
 });
 
-test('unsealing refuses any text that is no encrypted box', () => {
-  fc.assert(
+test('unsealing refuses any text that is no encrypted box', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.base64String()), (sealed) => {
       expect(refusal(() => unseal(keys.privateKey, sealed, 'place'))).toBeInstanceOf(SealedBoxError);
     }),

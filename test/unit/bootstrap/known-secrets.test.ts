@@ -53,8 +53,8 @@ test('removing secrets from a log keeps the BEGIN and END lines of a key, by whi
   );
 });
 
-test('every line of a secret that has at least eight characters is removed from a log, whatever text surrounds it', () => {
-  assert(
+test('every line of a secret that has at least eight characters is removed from a log, whatever text surrounds it', async () => {
+  await assert(
     property(string({ minLength: 8 }), string(), string(), (secret, before, after) => {
       const line = secret.split('\n')[0]?.trim() ?? '';
       const shown = createKnownSecretFilter([secret])(`${before}${secret}${after}`);

@@ -28,8 +28,8 @@ describe('formatAge', () => {
     expect(formatAge(milliseconds)).toBe(text);
   });
 
-  it('formatAge needs at most seven columns for any age below a century', () => {
-    assert(
+  it('formatAge needs at most seven columns for any age below a century', async () => {
+    await assert(
       property(nat({ max: 99 * 365 * day }), (age) => {
         expect(formatAge(age).length).toBeLessThanOrEqual(7);
       }),

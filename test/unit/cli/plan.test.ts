@@ -13,7 +13,6 @@ import { howMany } from '../../how-many.ts';
 import { withControlPlane } from '../domain/rollout/support/desired-changes.ts';
 import { rollTo, wholeCluster, withVersion } from '../domain/rollout/support/rolling.ts';
 import { projectNewest } from '../domain/support/newest-operation.ts';
-import { findCounterexample } from '../domain/support/properties.ts';
 
 const plain = pc.createColors(false);
 const golden = (name: string): string => `../../golden/cli/plan-${name}.txt`;
@@ -87,7 +86,7 @@ test('a shell reads the lines of a long command as the same command', () => {
   }
 });
 
-test('every plan fits 100 columns, and loses no character of a change or a claim', () => {
+test('every plan fits 100 columns, and loses no character of a change or a claim', async () => {
   const name = word(63);
   const texts = fc.array(
     fc.array(fc.oneof(word(12), word(250))).map((words) => words.join(' ')),
@@ -113,5 +112,5 @@ test('every plan fits 100 columns, and loses no character of a change or a claim
     const kept = [...plan.changes, ...plan.data.flatMap(({ claims }) => claims)];
     return lines.every(({ length }) => length <= 100) && kept.every((part) => joined.includes(part.replaceAll(' ', '')));
   });
-  expect(findCounterexample(fits, { numRuns: howMany(20), endOnFailure: true })).toBe('');
+  await expect(fc.assert(fits, { numRuns: howMany(20), endOnFailure: true })).resolves.toBeUndefined();
 });

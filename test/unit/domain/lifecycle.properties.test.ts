@@ -111,25 +111,25 @@ describe('in random sequences of events, after each reconciliation and each chan
 });
 
 describe('at the end of every random sequence of events', () => {
-  test('once failures stop, every operation ends or is Blocked until a person decides', () => {
+  test('once failures stop, every operation ends or is Blocked until a person decides', async () => {
     const check = fc.property(size, happenings, (options, events) => {
       const operation = currentOperation(finish(tell(acceptedCluster(options), events)));
       return operation !== undefined && (!isOpen(operation) || operation.phase === 'Blocked');
     });
-    expect(fc.check(check, runs)).toMatchObject({ failed: false });
+    await expect(fc.assert(check, runs)).resolves.toBeUndefined();
   });
 
-  test('after a Blocked operation, applying the manifest again completes the cluster once failures stop', () => {
+  test('after a Blocked operation, applying the manifest again completes the cluster once failures stop', async () => {
     const check = fc.property(size, happenings, (options, events) => {
       let state = finish(tell(acceptedCluster(options), events));
       fc.pre(state.phase !== 'Deleting');
       state = finish(happen(state, { kind: 'apply', onFailure: 'block' }, now));
       return state.phase === 'Provisioned' && currentOperation(state)?.phase === 'Succeeded';
     });
-    expect(fc.check(check, runs)).toMatchObject({ failed: false });
+    await expect(fc.assert(check, runs)).resolves.toBeUndefined();
   });
 
-  test('a delete always succeeds, whatever operation is running and however its steps end', () => {
+  test('a delete always succeeds, whatever operation is running and however its steps end', async () => {
     const ends = fc.array(report('joined', 'blocked', 'cancelled', 'late'), { maxLength: 20 });
     const check = fc.property(size, happenings, ends, (options, events, last) => {
       const state = tell(acceptedCluster(options), events);
@@ -142,6 +142,6 @@ describe('at the end of every random sequence of events', () => {
       const operation = currentOperation(finish(deleting));
       return operation?.verb === 'delete' && operation.phase === 'Succeeded';
     });
-    expect(fc.check(check, runs)).toMatchObject({ failed: false });
+    await expect(fc.assert(check, runs)).resolves.toBeUndefined();
   });
 });

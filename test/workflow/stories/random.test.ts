@@ -21,8 +21,9 @@ test(`${count} random stories end right (seed ${firstSeed})`, { timeout: (10 + c
   const lane = async (): Promise<void> => {
     for (const seed of seeds) {
       // Shrinking tells a story dozens of times, so only a story that runs alone is shrunk.
-      const options = { seed, numRuns: 1, unbiased: true, endOnFailure: count > 1, includeErrorInReport: true };
-      const report = await fc.asyncDefaultReportMessage(await fc.check(anyStoryEndsRight(installation, seed), options));
+      const options = { seed, numRuns: 1, endOnFailure: count > 1, noDefaultPlugins: true };
+      const plugins = [fc.unbiased(), fc.defaultReporter({ includeErrorInReport: true })];
+      const report = await fc.assert(await anyStoryEndsRight(installation, seed), { ...options, plugins }).then(() => undefined, String);
       if (isFull) process.stderr.write(`story ${seed} ends ${report === undefined ? 'right' : 'wrong'}\n`);
       if (report === undefined) continue;
       await mkdir(output, { recursive: true });

@@ -84,8 +84,8 @@ function settle(facts: AutoscalerInput): { readonly snapshot: Snapshot; readonly
   return { snapshot, facts: { ...facts, pods } };
 }
 
-test('Pods that the autoscaler places never request more than their Node has', () => {
-  fc.assert(
+test('Pods that the autoscaler places never request more than their Node has', async () => {
+  await fc.assert(
     fc.property(cluster, (facts) => {
       const { snapshot, facts: settled } = settle(facts);
       for (const resource of ['cpu', 'memory']) {
@@ -115,8 +115,8 @@ function makeNodes(facts: AutoscalerInput, index: number, atOnce: number): { rea
   return { placed, nodes: used.reduce((sum, { count }) => sum + count, 0) };
 }
 
-test('the autoscaler needs no more Nodes for Pods placed together than for Pods placed one by one', () => {
-  fc.assert(
+test('the autoscaler needs no more Nodes for Pods placed together than for Pods placed one by one', async () => {
+  await fc.assert(
     fc.property(cluster, (facts) => {
       for (const [index] of facts.classes.entries()) {
         const [together, single] = [makeNodes(facts, index, 1000), makeNodes(facts, index, 1)];
@@ -128,9 +128,9 @@ test('the autoscaler needs no more Nodes for Pods placed together than for Pods 
   );
 });
 
-test('after a scale-down, the same Pods cause no scale-up', () => {
+test('after a scale-down, the same Pods cause no scale-up', async () => {
   let removed = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(cluster, (facts) => {
       const settled = settle(facts).facts;
       const leaving = (decideAutoscaling(settled).scaleDown?.nodes ?? []).map(({ node: name }) => name);
@@ -148,7 +148,7 @@ test('after a scale-down, the same Pods cause no scale-up', () => {
 
 const grown = (facts: AutoscalerInput) => decideAutoscaling(facts).scaleUp?.groups ?? [];
 
-test("the autoscaler's decision does not depend on the order of node groups, Pods and Nodes in the input", () => {
+test("the autoscaler's decision does not depend on the order of node groups, Pods and Nodes in the input", async () => {
   const shuffled = cluster.chain((facts) =>
     fc.record({
       facts: fc.constant(facts),
@@ -157,7 +157,7 @@ test("the autoscaler's decision does not depend on the order of node groups, Pod
       nodes: fc.shuffledSubarray([...facts.nodes], { minLength: facts.nodes.length }),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(shuffled, ({ facts, ...others }) => {
       const [a, b] = [decideAutoscaling(facts), decideAutoscaling({ ...facts, ...others })];
       expect([b.scaleUp, b.scaleDown, b.staying]).toEqual([a.scaleUp, a.scaleDown, a.staying]);
@@ -166,8 +166,8 @@ test("the autoscaler's decision does not depend on the order of node groups, Pod
   );
 });
 
-test('a scale-up respects group sizes and maxNodesTotal, and the same stored input gives the same decision', () => {
-  fc.assert(
+test('a scale-up respects group sizes and maxNodesTotal, and the same stored input gives the same decision', async () => {
+  await fc.assert(
     fc.property(cluster, fc.integer({ min: 1, max: 14 }), (facts, maxNodesTotal) => {
       const limited = { ...facts, settings: { ...facts.settings, maxNodesTotal } };
       const groups = grown(limited);

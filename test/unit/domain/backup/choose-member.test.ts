@@ -79,7 +79,7 @@ describe('choosing the etcd member to take a snapshot from', () => {
     });
   });
 
-  test('a snapshot is never taken from an etcd member that does not answer or vote, or whose Machine is being removed', () => {
+  test('a snapshot is never taken from an etcd member that does not answer or vote, or whose Machine is being removed', async () => {
     const facts = fc.record({
       going: fc.boolean(),
       healthy: fc.boolean(),
@@ -87,7 +87,7 @@ describe('choosing the etcd member to take a snapshot from', () => {
       leader: fc.boolean(),
       listed: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(facts, { maxLength: 5 }), (all) => {
         const machines = all.map((_, index) => machine(`m${index}`));
         const members = all.flatMap(({ listed, healthy, learner, leader }, index) =>

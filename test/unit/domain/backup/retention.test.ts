@@ -63,8 +63,8 @@ const backups = fc.uniqueArray(
 );
 const rules = fc.record({ last: fc.integer({ min: 1, max: 10 }), hourly: fc.nat(30), daily: fc.nat(10) });
 
-test('backup retention removes only scheduled backups, never the newest one, respects its limits and is idempotent', () => {
-  fc.assert(
+test('backup retention removes only scheduled backups, never the newest one, respects its limits and is idempotent', async () => {
+  await fc.assert(
     fc.property(backups, rules, (all, rule) => {
       const [removed, kept] = [backupsToRemove(all, rule, noon), keep(all, rule)];
       const newest = Math.max(...all.map(({ createdAt }) => createdAt));
@@ -95,9 +95,9 @@ describe('a wrong clock', () => {
     expect(nextSequence([take([], noon)], noon - MINUTE, noon + MINUTE)).toBe(noon - MINUTE);
   });
 
-  test('however the clock jumps, the last two backups stay, and the last one is the newest at any time', () => {
+  test('however the clock jumps, the last two backups stay, and the last one is the newest at any time', async () => {
     const clock = fc.integer({ min: -400, max: 400 }).map((days) => noon + days * DAY);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(clock, { maxLength: 12 }), clock, (times, later) => {
         let stored: readonly KeptBackup[] = [];
         for (const [index, now] of times.entries()) {

@@ -73,7 +73,7 @@ const events = {
   'step into a stop': (model) => model.step(true),
 } satisfies Record<string, (model: Model) => void>;
 
-test('a cluster counts as healthy for its wave only with the newest manifest, whatever overtakes or stops its change', () => {
+test('a cluster counts as healthy for its wave only with the newest manifest, whatever overtakes or stops its change', async () => {
   const event = fc.constantFrom<keyof typeof events>(
     ...([
       'apply a',
@@ -93,5 +93,5 @@ test('a cluster counts as healthy for its wave only with the newest manifest, wh
     const model = new Model();
     for (const each of story) events[each](model);
   });
-  expect(() => fc.assert(holds, { numRuns: howMany(2000, 100_000) })).not.toThrow();
+  await expect(fc.assert(holds, { numRuns: howMany(2000, 100_000) })).resolves.toBeUndefined();
 });

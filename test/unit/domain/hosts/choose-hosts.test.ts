@@ -51,9 +51,9 @@ describe('choosing SSH hosts for Machines', () => {
     expect(without).toEqual([{ machine: 'b', reason: 'of 3 hosts 2 are cordoned, 1 is taken by another Machine of this cluster' }]);
   });
 
-  test('as many Machines as possible get a host, and no two get the same one', () => {
+  test('as many Machines as possible get a host, and no two get the same one', async () => {
     const labels = subarray(['a', 'b', 'c']);
-    assert(
+    await assert(
       property(array(labels, { maxLength: 6 }), array(labels, { maxLength: 6 }), (has, wants) => {
         const hosts = has.map((names, index) => host(`h${index}`, { labels: labelled(names) }));
         const requests = wants.map((names, index) =>

@@ -289,7 +289,7 @@ describe('the preflight check that compares a host with other hosts', () => {
     ]);
   });
 
-  test('the findings of a host check do not depend on the order of the other hosts', () => {
+  test('the findings of a host check do not depend on the order of the other hosts', async () => {
     const anyOther = fc
       .record({
         name: fc.constantFrom('a', 'b', 'cc', 'ddd', 'eeee'),
@@ -306,7 +306,7 @@ describe('the preflight check that compares a host with other hosts', () => {
       .map(({ name, hostKey, facts }) => other(name, { hostKey }, facts));
     const others = fc.uniqueArray(anyOther, { selector: (one) => one.host.name, maxLength: 5 });
     const orders = others.chain((list) => fc.tuple(fc.constant(list), fc.shuffledSubarray(list, { minLength: list.length })));
-    fc.assert(
+    await fc.assert(
       fc.property(orders, ([one, another]) => {
         expect(judge({}, { others: one })).toEqual(judge({}, { others: another }));
       }),

@@ -35,13 +35,13 @@ describe('subnets of clusters', () => {
     expect(withoutOverlaps(['172.30.4.0/24'], ['0.0.0.0/0'])).toEqual([]);
   });
 
-  test('no remaining subnet candidate overlaps with a network in use (property)', () => {
+  test('no remaining subnet candidate overlaps with a network in use (property)', async () => {
     const network = fc
       .tuple(fc.constantFrom('172.30', '172.29', '10.201', '10.220', '192.168'), fc.nat(255), fc.nat(255), fc.integer({ min: 8, max: 32 }))
       .map(([pool, third, fourth, prefix]) => `${pool}.${third}.${fourth}/${prefix}`);
     const candidates = listSubnetCandidates(seed).slice(0, 600);
     const subnets = candidates.map((candidate) => ({ candidate, subnet: parseIpv4Network(candidate) }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(network, { maxLength: 12 }), (taken) => {
         const left = withoutOverlaps(candidates, taken);
         const networks = taken.map(parseIpv4Network);
@@ -78,8 +78,8 @@ describe('addresses of Machines', () => {
     expect(nextAddresses({ subnet, taken: [], count: 2 * LIMITS.machines + 1 })).toHaveLength(2 * LIMITS.machines + 1);
   });
 
-  test('a Machine never gets an address that is in use, and no address is given twice (property)', () => {
-    fc.assert(
+  test('a Machine never gets an address that is in use, and no address is given twice (property)', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 10, max: 254 })), fc.nat(20), (used, count) => {
         const taken = used.map((last) => `172.30.4.${last}`);
         const next = nextAddresses({ subnet: '172.30.4.0/24', taken, count });

@@ -133,7 +133,7 @@ describe("planning changes of HAProxy's backends", () => {
     expect(() => planBackends(empty, ten)).toThrow(/slots for 9/);
   });
 
-  test('from any state, HAProxy reaches the wanted servers, keeps their slots, and never marks an unchecked one as up (property)', () => {
+  test('from any state, HAProxy reaches the wanted servers, keeps their slots, and never marks an unchecked one as up (property)', async () => {
     const state = fc.record({
       last: fc.option(fc.integer({ min: 10, max: 20 })),
       health: fc.constantFrom('up' as const, 'down' as const),
@@ -146,7 +146,7 @@ describe("planning changes of HAProxy's backends", () => {
       }),
     );
     const wanted = fc.uniqueArray(fc.integer({ min: 10, max: 22 }), { maxLength: 9 }).map((all) => all.map(machine));
-    fc.assert(
+    await fc.assert(
       fc.property(states, wanted, (current, backends) => {
         const plan = planBackends(current, backends);
         const after = apply(apply(current, plan.drain), plan.commands);

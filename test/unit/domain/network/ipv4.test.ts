@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatIpv4, networksOverlap, parseIpv4, parseIpv4Network } from '../../../../domain/network/ipv4.ts';
 
-test('formatIpv4 returns the address that parseIpv4 has read (property)', () => {
-  fc.assert(
+test('formatIpv4 returns the address that parseIpv4 has read (property)', async () => {
+  await fc.assert(
     fc.property(fc.ipV4(), (address) => {
       expect(formatIpv4(parseIpv4(address))).toBe(address);
     }),

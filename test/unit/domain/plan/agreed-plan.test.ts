@@ -159,7 +159,7 @@ describe('a plan of steps', () => {
       expect(orderOf(rolling.desired, projected.steps).hash).toBe(hash(rolling));
     });
 
-    test("an upgrade's plan has the same order, whichever control-plane Pods or Nodes are not ready yet", () => {
+    test("an upgrade's plan has the same order, whichever control-plane Pods or Nodes are not ready yet", async () => {
       const state = upgrading();
       const agreed = hash(state);
       const some = fc.subarray(['cp-1', 'cp-2', 'cp-3']);
@@ -168,7 +168,7 @@ describe('a plan of steps', () => {
         expect(waiting).toEqual([]);
         expect(orderOf(state.desired, steps).hash).toBe(agreed);
       });
-      fc.assert(check, { numRuns: howMany(10) });
+      await fc.assert(check, { numRuns: howMany(10) });
     });
   });
 

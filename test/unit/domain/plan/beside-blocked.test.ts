@@ -204,8 +204,8 @@ describe('for any combination of Blocked steps and lost Machines, the planner', 
     asked: fc.subarray(['a-1', 'a-2', 'b-1', 'b-2', 'cp-1', 'cp-2']),
   });
 
-  test('the planner never restarts a Blocked step, creates a surplus Machine, or adds a control plane while another is Blocked', () => {
-    fc.assert(
+  test('the planner never restarts a Blocked step, creates a surplus Machine, or adds a control plane while another is Blocked', async () => {
+    await fc.assert(
       fc.property(lot, ({ rolls, stuck, workers, gone, asked }) => {
         const base = blocked({
           rolls,

@@ -17,14 +17,14 @@ function uuids(seed: number): () => string {
 const label = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
 describe('naming new Machines', () => {
-  test('each missing Machine gets a unique name that is a valid DNS label', () => {
+  test('each missing Machine gets a unique name that is a valid DNS label', async () => {
     const check = fc.property(fc.constantFrom(1, 3, 5), fc.nat({ max: 40 }), fc.integer(), (controlPlanes, workers, seed) => {
       const names = nameMissingMachines({ desired: desired(controlPlanes, workers), existing: [], newUid: uuids(seed) }).map(
         ({ name }) => name,
       );
       return names.length === controlPlanes + workers && new Set(names).size === names.length && names.every((name) => label.test(name));
     });
-    expect(fc.check(check, { numRuns: 200 })).toMatchObject({ failed: false });
+    await expect(fc.assert(check, { numRuns: 200 })).resolves.toBeUndefined();
   });
 
   test('a new Machine gets its name prefix, role and version from its control plane or MachineDeployment', () => {
@@ -70,9 +70,9 @@ describe('naming new Machines', () => {
     expect(named?.name).toBe(`demo-md-0-${nameSuffix('11111111-0000-4000-8000-000000000000')}`);
   });
 
-  test("the random part of a Machine's name has no characters that are easily confused", () => {
+  test("the random part of a Machine's name has no characters that are easily confused", async () => {
     const check = fc.property(fc.uuid(), (uuid) => /^[bcdfghjklmnpqrstvwxz2456789]{5}$/.test(nameSuffix(uuid)));
-    expect(fc.check(check)).toMatchObject({ failed: false });
+    await expect(fc.assert(check)).resolves.toBeUndefined();
   });
 
   describe('failure domains of new Machines', () => {

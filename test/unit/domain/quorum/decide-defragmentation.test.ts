@@ -1,4 +1,4 @@
-import { assert, infiniteStream, integer, nat, property } from 'fast-check';
+import { assert, iterator, integer, nat, property } from 'fast-check';
 import { expect, test } from 'vitest';
 import { decideDefragmentation } from '../../../../domain/quorum/decide-defragmentation.ts';
 import type { EtcdMember } from '../../../../domain/quorum/etcd-member.ts';
@@ -25,9 +25,9 @@ test.for<readonly [string, readonly EtcdMember[], readonly string[], object]>([
   expect(decideDefragmentation(members, done)).toMatchObject(expected);
 });
 
-test('wherever the leadership moves meanwhile, each member is defragmented once, and none of several while it leads', () => {
-  assert(
-    property(integer({ min: 2, max: 7 }), infiniteStream(nat()), (count, elections) => {
+test('wherever the leadership moves meanwhile, each member is defragmented once, and none of several while it leads', async () => {
+  await assert(
+    property(integer({ min: 2, max: 7 }), iterator(nat(), { minLength: Infinity }), (count, elections) => {
       const ids = Array.from({ length: count }, (_, index) => String(index));
       const done: string[] = [];
       for (const elected of elections) {

@@ -44,14 +44,14 @@ describe('whether a control plane may join etcd', () => {
     expect(decideJoin(members, joining)).toEqual({ action, reasons });
   });
 
-  test('no control plane joins while etcd has another learner, or a voter that does not answer', () => {
+  test('no control plane joins while etcd has another learner, or a voter that does not answer', async () => {
     const others = fc.array(fc.record({ learner: fc.boolean(), healthy: fc.boolean() }), { maxLength: 7 });
     const check = fc.property(others, (facts) => {
       const members = facts.map((fact, index) => member(`cp-${index + 10}`, fact));
       const safe = members.length > 0 && members.every(({ learner, healthy }) => !learner && healthy);
       return (decideJoin(members, joining).action === 'join') === safe;
     });
-    expect(fc.check(check)).toMatchObject({ failed: false });
+    await expect(fc.assert(check)).resolves.toBeUndefined();
   });
 });
 

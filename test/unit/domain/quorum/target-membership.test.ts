@@ -127,25 +127,25 @@ function hasHealthyMajority(members: readonly EtcdMember[]): boolean {
 }
 
 describe('for any combination of etcd members', () => {
-  test('an allowed removal of an etcd member always leaves a healthy majority', () => {
+  test('an allowed removal of an etcd member always leaves a healthy majority', async () => {
     const check = fc.property(lists, fc.nat(), (members, pick) => {
       const victim = members[pick % members.length];
       const change = { kind: 'remove', memberId: victim?.id ?? '' } as const;
       const rest = members.filter(({ id }) => id !== victim?.id);
       return !targetMembershipSafe(members, change).safe || (hasHealthyMajority(rest) && rest.every((other) => !other.learner));
     });
-    expect(fc.check(check, runs)).toMatchObject({ failed: false });
+    await expect(fc.assert(check, runs)).resolves.toBeUndefined();
   });
 
-  test('an allowed addition to etcd leaves a healthy majority even if the new member fails at once', () => {
+  test('an allowed addition to etcd leaves a healthy majority even if the new member fails at once', async () => {
     const check = fc.property(lists, (members) => {
       const { safe } = targetMembershipSafe(members, { kind: 'add' });
       return !safe || (members.length === 1 ? hasHealthyMajority(members) : hasHealthyMajority([...members, dead('cp-20')]));
     });
-    expect(fc.check(check, runs)).toMatchObject({ failed: false });
+    await expect(fc.assert(check, runs)).resolves.toBeUndefined();
   });
 
-  test('the failure tolerance reported for removing an etcd member is the number of further members that can fail without losing quorum', () => {
+  test('the failure tolerance reported for removing an etcd member is the number of further members that can fail without losing quorum', async () => {
     const check = fc.property(lists, fc.nat(), (members, pick) => {
       const { safe, after } = targetMembershipSafe(members, { kind: 'remove', memberId: members[pick % members.length]?.id ?? '' });
       if (!safe) return true;
@@ -155,10 +155,10 @@ describe('for any combination of etcd members', () => {
         rest.map((other) => (sound.slice(0, count).includes(other.id) ? { ...other, healthy: false } : other));
       return hasHealthyMajority(failing(after.tolerance)) && !hasHealthyMajority(failing(after.tolerance + 1));
     });
-    expect(fc.check(check, runs)).toMatchObject({ failed: false });
+    await expect(fc.assert(check, runs)).resolves.toBeUndefined();
   });
 
-  test("an etcd member's removal is refused only if it would break the majority or a learner is present, and always with a reason", () => {
+  test("an etcd member's removal is refused only if it would break the majority or a learner is present, and always with a reason", async () => {
     const check = fc.property(lists, (members) => {
       const { safe, reasons } = targetMembershipSafe(members, { kind: 'remove', memberId: members[0]?.id ?? '' });
       const rest = members.slice(1);
@@ -166,14 +166,14 @@ describe('for any combination of etcd members', () => {
         safe === (hasHealthyMajority(rest) && rest.every(({ learner: learning, name }) => !learning && name !== '')) && reasons.length > 0
       );
     });
-    expect(fc.check(check, runs)).toMatchObject({ failed: false });
+    await expect(fc.assert(check, runs)).resolves.toBeUndefined();
   });
 
-  test("etcd's quorum is the smallest majority of its voters", () => {
+  test("etcd's quorum is the smallest majority of its voters", async () => {
     const check = fc.property(
       fc.integer({ min: 1, max: 99 }),
       (count) => quorumOf(count) * 2 > count && (quorumOf(count) - 1) * 2 <= count,
     );
-    expect(fc.check(check)).toMatchObject({ failed: false });
+    await expect(fc.assert(check)).resolves.toBeUndefined();
   });
 });

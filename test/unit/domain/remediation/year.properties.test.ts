@@ -65,9 +65,9 @@ const settings = [
 
 test.each(settings)(
   'in a simulated year of failures with %s, repairs never make an outage worse, and a person is notified when needed',
-  (_name, remediation, least) => {
+  async (_name, remediation, least) => {
     const alone = whileAlone(least);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(happening, { minLength: failures, maxLength: failures }), fatesOfNew, (year, ahead) => {
         let world = failingWorld(3, 5, { fatesOfNew: ahead, remediation });
         for (const { afterMs, fault, pick } of year) {

@@ -92,7 +92,7 @@ const restartedOnTheWay: readonly Event[] = [
   ...steps(3),
 ];
 
-test('an upgrade whose plan the user has confirmed finishes without deviating from it, despite random scales, restarts, pauses and replacements', () => {
+test('an upgrade whose plan the user has confirmed finishes without deviating from it, despite random scales, restarts, pauses and replacements', async () => {
   const check = fc.property(stories, fc.constantFrom(undefined, undefined, '3.5.21'), (story, etcd) => {
     let world = upgrading(etcd);
     for (const event of [...story, ...end]) {
@@ -104,5 +104,5 @@ test('an upgrade whose plan the user has confirmed finishes without deviating fr
     }
     throw new Error('it never ends');
   });
-  fc.assert(check, { ...runs, examples: [[restartedOnTheWay, '3.5.21']] });
+  await fc.assert(check, { ...runs, examples: [[restartedOnTheWay, '3.5.21']] });
 });

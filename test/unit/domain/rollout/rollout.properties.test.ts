@@ -21,7 +21,7 @@ import {
 } from './support/desired-changes.ts';
 import { factsOf, isAvailable, worldOf, type World } from './support/world.ts';
 import { howMany, isFull } from '../../../how-many.ts';
-import { findCounterexample, testRules } from '../support/properties.ts';
+import { testRules } from '../support/properties.ts';
 
 /** Property tests of rollouts: for any sequence of failures and manifest changes, the invariants hold and the rollout ends. */
 
@@ -114,7 +114,7 @@ describe('regressions that random rollouts have found', () => {
 });
 
 describe('a control plane whose etcd is too old for the next version', () => {
-  test('if etcd is too old for an upgrade, the control plane always gets a newer etcd 3.5 before the new Kubernetes version', () => {
+  test('if etcd is too old for an upgrade, the control plane always gets a newer etcd 3.5 before the new Kubernetes version', async () => {
     const check = fc.property(
       clusters,
       happenings,
@@ -135,7 +135,7 @@ describe('a control plane whose etcd is too old for the next version', () => {
         return broken.length === 0 && isWhole(world);
       },
     );
-    expect(findCounterexample(check, { ...runs, numRuns: howMany(8, 750) })).toBe('');
+    await expect(fc.assert(check, { ...runs, numRuns: howMany(8, 750) })).resolves.toBeUndefined();
   });
 });
 
@@ -147,7 +147,7 @@ describe('a template whose Nodes never become Ready', () => {
   });
   const bad: Happening = { kind: 'want', what: 'image bad', desired: withPools(image('bad')) };
 
-  test('a template whose Nodes never become Ready reaches at most one Machine of each pool, and an undo restores the cluster', () => {
+  test('a template whose Nodes never become Ready reaches at most one Machine of each pool, and an undo restores the cluster', async () => {
     const check = fc.property(clusters, picks, fc.nat({ max: 99 }), (cluster, steps, luck) => {
       const start: World = { ...worldOf(clusterOf(cluster)), badImages: ['bad'] };
       const stuck = [bad, ...steps].reduce((world, event) => settle(happen(world, event)), start);
@@ -162,6 +162,6 @@ describe('a template whose Nodes never become Ready', () => {
         isContained && isWhole(undone) && undone.state.machines.every(({ infrastructure }) => infrastructure.customImage === undefined)
       );
     });
-    expect(findCounterexample(check, runs)).toBe('');
+    await expect(fc.assert(check, runs)).resolves.toBeUndefined();
   });
 });

@@ -356,7 +356,7 @@ test('a condition says when the next window opens, also while nothing waits', ()
 
 const onLook = (done: Look) => expect(Object.keys(ofEachLook).filter((rule) => ofEachLook[rule]?.(done) !== true)).toEqual([]);
 
-test('random rollouts keep their rules while windows open and close, and end in an open one', () => {
+test('random rollouts keep their rules while windows open and close, and end in an open one', async () => {
   const often = scheduled({ windows: [{ days: WEEKDAYS, start: '13:00', end: '13:16' }] });
   const property = fc.property(clusters, happenings, (cluster, events) => {
     const played = events.reduce(
@@ -370,7 +370,7 @@ test('random rollouts keep their rules while windows open and close, and end in 
     const { state } = finish(always, 1, onLook);
     expect(viewCluster(state)).toMatchObject({ rollout: null, windowWaits: [] });
   });
-  fc.assert(property, { numRuns: howMany(10, 1000), seed: 57 });
+  await fc.assert(property, { numRuns: howMany(10, 1000), seed: 57 });
 });
 
 test('an override of the windows is not advised again before the planner has run', () => {

@@ -4,7 +4,7 @@ import { happenings, isDone, play, ticks, untilDone, wakeAll, worlds, type Happe
 import type { Tick } from './support/run-world.ts';
 import { hasMajority, isUp, votersOf, type World } from './support/world.ts';
 import { howMany } from '../../../how-many.ts';
-import { findCounterexample, testRules } from '../support/properties.ts';
+import { testRules } from '../support/properties.ts';
 
 /** Property tests of control-plane scaling: the invariants must hold at all times, despite failures and changes of the replicas. */
 
@@ -75,7 +75,7 @@ function isRecoverable(world: World): boolean {
 }
 
 describe('in random scaling of the control plane, once failures stop', () => {
-  test('every control plane that can recover reaches the wanted size and keeps it', () => {
+  test('every control plane that can recover reaches the wanted size and keeps it', async () => {
     const check = fc.property(worlds, happenings, fc.nat({ max: 99 }), (start, events, luck) => {
       const failing = wakeAll(play(start, events, () => undefined));
       fc.pre(isRecoverable(failing));
@@ -89,16 +89,16 @@ describe('in random scaling of the control plane, once failures stop', () => {
         JSON.stringify(world.members.map(({ machine }) => machine).toSorted()) === JSON.stringify(names)
       );
     });
-    expect(findCounterexample(check, runs)).toBe('');
+    await expect(fc.assert(check, runs)).resolves.toBeUndefined();
   });
 
-  test('a control plane that has lost its majority keeps all its etcd members', () => {
+  test('a control plane that has lost its majority keeps all its etcd members', async () => {
     const check = fc.property(worlds, happenings, (start, events) => {
       const lost = wakeAll(play(start, events, () => undefined));
       fc.pre(!hasMajority(lost));
       const world = ticks(lost, { count: 50 });
       return JSON.stringify(world.members) === JSON.stringify(lost.members);
     });
-    expect(findCounterexample(check, { numRuns: runs.numRuns / 4, maxSkipsPerRun: 1000 })).toBe('');
+    await expect(fc.assert(check, { numRuns: runs.numRuns / 4, maxSkipsPerRun: 1000 })).resolves.toBeUndefined();
   });
 });

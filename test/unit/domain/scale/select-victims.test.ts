@@ -209,7 +209,7 @@ describe('which workers a scale-down removes', () => {
     expect(selectWorkerVictims(three, { count, deletePolicy: 'Oldest' })).toHaveLength(length);
   });
 
-  test('the order in which workers are listed does not change which ones a scale-down removes', () => {
+  test('the order in which workers are listed does not change which ones a scale-down removes', async () => {
     const machines = Array.from({ length: 8 }, (_, index) => worker(`w-${index + 1}`, index % 3 === 0 ? { createdAt: now } : {}));
     const policies = fc.constantFrom<DeletePolicy>('Oldest', 'Newest', 'Random');
     const check = fc.property(
@@ -217,6 +217,6 @@ describe('which workers a scale-down removes', () => {
       policies,
       (shuffled, policy) => firstFive(shuffled, policy) === firstFive(machines, policy),
     );
-    expect(fc.check(check)).toMatchObject({ failed: false });
+    await expect(fc.assert(check)).resolves.toBeUndefined();
   });
 });

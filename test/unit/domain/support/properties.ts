@@ -1,11 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
-/** Returns the counterexample that fast-check found, with its seed; an empty text if there is none. */
-export function findCounterexample<T>(check: fc.IProperty<T>, parameters: fc.Parameters<T>): string {
-  return fc.defaultReportMessage(fc.check(check, parameters)) ?? '';
-}
-
 /**
  * Defines one property test for each rule, all on the same random scenarios. For a broken rule, fast-check finds a short counterexample.
  * @param findBroken returns the rules that a scenario breaks
@@ -19,12 +14,15 @@ export function testRules<Story>(
   const parameters = { seed: Date.now() % 2 ** 31, ...runs };
   const broken = new Set<string>();
   const collect = fc.property(stories, (story) => findBroken(story).forEach((rule) => broken.add(rule)));
-  const error = findCounterexample(collect, parameters);
+  let collected: Promise<void> | undefined;
+  const collectOnce = () => (collected ??= fc.assert(collect, parameters));
 
-  test('no sequence of events throws an error', () => expect(error).toBe(''));
+  test('no sequence of events throws an error', () => expect(collectOnce()).resolves.toBeUndefined());
 
-  test.each(rules)('%s', (rule) => {
+  test.each(rules)('%s', async (rule) => {
+    await collectOnce();
     const check = fc.property(stories, (story) => !findBroken(story).has(rule));
-    expect(broken.has(rule) ? findCounterexample(check, parameters) : '').toBe('');
+    if (broken.has(rule)) await fc.assert(check, parameters);
+    expect(broken).not.toContain(rule);
   });
 }

@@ -327,7 +327,7 @@ const upgrades = fc
       { minLength: 1, maxLength: 3 },
     ),
     target: versionOf(fc.integer({ min: 30, max: 39 })),
-    choices: fc.infiniteStream(fc.nat(1000)),
+    choices: fc.iterator(fc.nat(1000), { minLength: Infinity }),
   })
   .map(({ from, patch, controlPlanes, pools, target, choices }) => {
     const start = `v1.${from}.${patch}`;
@@ -361,8 +361,8 @@ const expectSound = ({ controlPlanes, workers }: World): void => {
 };
 const asVersioned = (version: string) => ({ version });
 
-test('an upgrade finishes whichever Machine is replaced next, with API servers at most one minor version apart and kubelets at most three behind', () => {
-  fc.assert(
+test('an upgrade finishes whichever Machine is replaced next, with API servers at most one minor version apart and kubelets at most three behind', async () => {
+  await fc.assert(
     fc.property(upgrades, ({ wanted, world: start, choices }) => {
       let world: World = start;
       for (let step = 0; step < 400; step += 1) {
