@@ -2,6 +2,7 @@ import type { PackageRepository } from '../../api/host-pool.ts';
 import { cleanEgress } from './egress-scripts.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { balancerPaths, balancerUnits, renderBalancerUnits } from './balancer-units.ts';
+import { carefulRemoval } from './careful-removal.ts';
 import { cleanMark, cleanScript } from './clean-script.ts';
 import { installTools, lookForTools } from './system/linux.ts';
 import { removeFirewallScript } from './firewall-scripts.ts';
@@ -119,6 +120,7 @@ case $? in 0) echo reaches ;; 1 | 124) echo silent ;; esac`;
  * services that the host's administrator has set up.
  */
 export const removeBalancerScript = `set -u
+${carefulRemoval}
 address=$(sed -n 's|.* address delete \\([0-9.]*\\)/32 dev .*|\\1|p' ${balancerTrace} 2>/dev/null)
 for unit in ${allUnits}; do systemctl disable --quiet --now "$unit" 2>/dev/null; done
 left=0

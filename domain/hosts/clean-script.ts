@@ -1,6 +1,7 @@
+import { carefulRemoval } from './careful-removal.ts';
 import { cleanEgress } from './egress-scripts.ts';
 import { removeDetector } from '../kubeadm/detector-folder.ts';
-import { auditLogFolder } from '../kubeadm/paths.ts';
+import { auditLogFolder, auditSavedPath } from '../kubeadm/paths.ts';
 import { stopKubeVip } from '../kubeadm/kube-vip.ts';
 import { restoreContainerd, restoreImagesTimer } from './containerd-scripts.ts';
 import { hasOwnMounts, unmountDisks } from './disk-scripts.ts';
@@ -39,11 +40,10 @@ const folders = [
   '/var/lib/kubelet',
   '/run/flannel',
   '/run/cni',
-  auditLogFolder,
 ];
 
-/** What a worker of Slipway keeps in /var/lib/slipway, if that is its home and it runs on this host. */
-const ofHome = ['store', 'keys', 'backups', 'credentials', 'closed', 'run', 'logs', 'temporal*', 'service.json'];
+/** What a Machine writes in /var/lib/slipway, besides `hostFolder`. The rest belongs to the host's owner, or to a worker that runs there. */
+const ofMachine = ['bootstrap', 'operations', 'snapshots', 'upgrade', 'restore', 'former', 'had-pod-network'];
 
 /** Last line that the script for cleaning a host prints if nothing of the Machine is left. */
 export const cleanMark = 'slipway: clean';
@@ -54,6 +54,7 @@ export const cleanMark = 'slipway: clean';
  */
 export function cleanScript({ user }: { readonly user: string }): string {
   return `set -u
+${carefulRemoval}
 mkdir -p ${hostFolder}
 # A clean whose connection was lost may still be at work.
 exec 9>${hostFolder}/clean.lock
@@ -68,15 +69,23 @@ systemctl daemon-reload
 ! pkill -INT -x netpol || sleep 1
 ${stopKubeVip}
 ${dropAddress()}
-if [ -e /etc/kubernetes/admin.conf ] || [ -e /etc/kubernetes/kubelet.conf ] || [ -d /etc/kubernetes/manifests ]; then
+${unmountVolumes}
+# kubeadm empties these folders without regard to mounts or backups. One of them may be a disk of its own.
+kept=$(for folder in /etc/kubernetes /var/lib/kubelet; do kept_in $folder | grep -vxF "$(readlink -f $folder)/"; ls $folder/.slipway-backups; done 2>/dev/null)
+if [ -z "$kept" ] && { [ -e /etc/kubernetes/admin.conf ] || [ -e /etc/kubernetes/kubelet.conf ] || [ -d /etc/kubernetes/manifests ]; }; then
   # etcd's member list has one writer, and that is the cluster's workflow.
   timeout 90 kubeadm reset --force --skip-phases=remove-etcd-member 2>&1 | tail -n 3
 fi
 ${endContainers}
-${unmount}
+${unmountVolumes}
+${unmountNamespaces}
 ${nameOwnersNetworks()}
 ${forgetNetwork}
-rm -rf --one-file-system ${folders.join(' ')} 2>/dev/null
+for folder in ${folders.join(' ')}; do
+  # A disk that is mounted at the folder itself holds the Machine's own files.
+  if [ ! -L $folder ] && [ ! -e $folder/.slipway-backups ] && mountpoint -q $folder; then empty_folder $folder; else rm -rf $folder; fi
+done 2>/dev/null
+${removeAuditLog}
 ${unmountDisks}
 ${removeNtpServers}
 rmdir /var/lib/etcd /var/log/kubernetes 2>/dev/null
@@ -88,10 +97,8 @@ ${removeFirewallScript}
 ${restoreContainerd}
 ${removeClusterKeyScript(user)}
 [ ! -d ${keptRuntime} ] || rm -f ${softwarePath}
-# Earlier releases took etcd's snapshots there.
-[ -e /var/lib/slipway/store ] || [ -e /var/lib/slipway/keys ] || rm -rf /var/lib/slipway/backups
-find /var/lib/slipway -mindepth 1 -maxdepth 1 ! -path ${hostFolder} ${ofHome.map((name) => `! -name '${name}'`).join(' ')} -exec rm -rf {} +
-find ${hostFolder} -mindepth 1 ! -path ${softwarePath} ! -name clean.lock -exec rm -rf {} +
+rm -rf ${ofMachine.map((name) => `/var/lib/slipway/${name}`).join(' ')}
+for file in ${hostFolder}/*; do case $file in ${softwarePath} | */clean.lock) ;; *) rm -rf "$file" ;; esac; done
 ${verify}
 `;
 }
@@ -103,12 +110,19 @@ const endContainers = `if systemctl is-active --quiet containerd; then
 fi
 pkill -KILL -f '${shims}' 2>/dev/null`;
 
-/**
- * Unmounts the Pods' volumes and network namespaces. Keeps namespaces that still have processes, because they belong to the host's other
- * containers.
- */
-const unmount = `awk '$2 ~ "^/var/lib/kubelet/" { print $2 }' /proc/mounts | sort -r | while read -r point; do umount -l "$point"; done
-for space in /run/netns/cni-*; do
+/** Deletes an audit log that was saved after its last entry. Renames any other, so that the next Machine neither appends to it nor rotates it. */
+const removeAuditLog = `if [ -d ${auditLogFolder} ] && [ ! -L ${auditLogFolder} ] && ! mountpoint -q ${auditLogFolder}; then
+  if [ -e ${auditSavedPath} ] && [ -z "$(find ${auditLogFolder} -type f -newer ${auditSavedPath})" ]; then
+    find ${auditLogFolder} -maxdepth 1 -type f -name 'audit*.log*' -delete
+  fi
+  rmdir ${auditLogFolder} 2>/dev/null || [ -n "$(kept_in ${auditLogFolder})" ] ||
+    mv -T ${auditLogFolder} "${auditLogFolder}-until-$(date -u +%Y%m%dT%H%M%SZ)"
+fi`;
+
+const unmountVolumes = `mount_points | grep "^$(readlink -f /var/lib/kubelet)/" | sort -r | while IFS= read -r point; do umount -l "$point"; done`;
+
+/** Unmounts the Pods' network namespaces. Keeps those that still have processes, because they belong to the host's other containers. */
+const unmountNamespaces = `for space in /run/netns/cni-*; do
   [ ! -e "$space" ] || [ -n "$(ip netns pids "\${space##*/}" 2>/dev/null)" ] || { umount -l "$space" 2>/dev/null; rm -f "$space"; }
 done`;
 

@@ -43,5 +43,7 @@ export const encryptionConfigPath = '/etc/kubernetes/pki/encryption.yaml';
 /** The API server's AuthenticationConfiguration. It is in a folder that every API server mounts already. */
 export const authenticationConfigPath = '/etc/kubernetes/pki/authentication.yaml';
 export const auditLogFolder = '/var/log/kubernetes/audit';
+/** File whose modification time says up to when the audit log is saved beside the backups. */
+export const auditSavedPath = `${bootstrapFolder}/audit-log-saved`;
 /** File on a host with a copy of the lines that Slipway added to authorized_keys for the cluster. */
 export const clusterKeyPath = '/var/lib/slipway/host/authorized-key';

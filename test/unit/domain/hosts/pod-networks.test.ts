@@ -62,8 +62,7 @@ test('cleaning a host deletes the IP leases of Pods, and keeps those of other co
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('cleaning a host deletes the audit log, and the nftables table of kube-network-policies with or without nft', () => {
+test('cleaning a host deletes the nftables table of kube-network-policies with or without nft', () => {
   const script = cleanScript({ user: 'root' });
-  expect(script).toMatch(/^rm -rf .* \/var\/log\/kubernetes\/audit /m);
   expect(script).toMatch(/pkill -INT -x netpol[^]*kubeadm reset[^]*nft delete table inet kube-network-policies/);
 });
