@@ -19,6 +19,8 @@ import type { SshKeys } from '../activities/ssh/connection-pool.ts';
 import { waitForSsh } from '../activities/ssh/wait-for-ssh.ts';
 import type { ClusterRecords } from '../activities/store/cluster-records.ts';
 import type { ClusterSecrets } from '../activities/store/cluster-secrets.ts';
+import { SecretNotFoundError } from '../activities/store/errors.ts';
+import { nameAuthorities } from '../domain/hosts/occupant.ts';
 import { releaseOf, supportedMinors } from '../api/versions.mjs';
 import type { WorkerConfig } from './config.ts';
 import type { HostAccess } from './hosts.ts';
@@ -39,7 +41,15 @@ export function createProviders(deps: {
   const { config, docker, store, records } = deps;
   const { host } = config;
   const { inventory } = deps.hosts;
-  const ssh = overSsh(createHostInfrastructure({ ...deps.hosts, host, isDeleted: (uid) => records.isDeleted(uid) }), {
+  const findAuthorities = (uid: string) =>
+    deps.secrets.loadPki(uid).then(
+      ({ ca }) => nameAuthorities(ca.certificatePem),
+      (error: unknown) => {
+        if (error instanceof SecretNotFoundError) return undefined;
+        throw error;
+      },
+    );
+  const ssh = overSsh(createHostInfrastructure({ ...deps.hosts, host, findAuthorities, isDeleted: (uid) => records.isDeleted(uid) }), {
     ...deps,
     findMoved: (hostKey, before) => inventory.findMoved(hostKey, before),
     findJump: async (target) => {

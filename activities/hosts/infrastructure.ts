@@ -6,7 +6,7 @@ import type { EngineImages } from './engine-images.ts';
 import { createHostImages } from './images.ts';
 import type { Inventory } from './inventory.ts';
 import { createHostLoadBalancer } from './load-balancer.ts';
-import { createHostMachines } from './machines.ts';
+import { createHostMachines, type FindAuthorities } from './machines.ts';
 import type { HostSoftware } from './software.ts';
 import { untilCleanedUp } from '../provisioner/order-hosts.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
@@ -24,6 +24,7 @@ export function createHostInfrastructure(deps: {
   readonly software: HostSoftware & EngineImages;
   /** True if the cluster with this UID has been deleted. Nothing may be created for it then. */
   readonly isDeleted: (uid: string) => Promise<boolean>;
+  readonly findAuthorities?: FindAuthorities;
   readonly now?: () => number;
   /** Milliseconds until a load balancer must serve its address. Defaults to 20 s. */
   readonly serveTimeoutMs?: number;

@@ -95,9 +95,9 @@ export function createInventoryActivities(deps: {
       await giveUpReinstall({ inventory, now }, name, reason);
     },
 
-    /** Removes what Kubernetes left on the host. @throws HostNotFoundError, HostInUseError */
-    async cleanHost({ name }: { readonly name: string }): Promise<void> {
-      await cleanFreeHost({ inventory, runner, forgetNode, now }, name, cancellationSignal());
+    /** Removes what Kubernetes left on the host, unless it returns losses. @throws HostNotFoundError, HostInUseError */
+    async cleanHost(request: { readonly name: string; readonly mayLose?: readonly string[] }): Promise<readonly string[]> {
+      return cleanFreeHost({ inventory, runner, forgetNode, now }, request, cancellationSignal());
     },
 
     /** Cordons a host, so that it gets no new Machine, or uncordons it if `cordoned` is undefined. @throws HostNotFoundError */

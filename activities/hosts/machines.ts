@@ -4,10 +4,10 @@ import { cleanScript } from '../../domain/hosts/clean-script.ts';
 import { setUpDisksScript } from '../../domain/hosts/disk-scripts.ts';
 import { setUpNtpScript } from '../../domain/hosts/ntp-scripts.ts';
 import { installTools } from '../../domain/hosts/system/linux.ts';
-import { SshJumpHostError } from '../ssh/errors.ts';
+import { HostKeyChangedError, SshError, SshJumpHostError } from '../ssh/errors.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { hostTarget } from './host-target.ts';
-import { type Host, type HostEntry, afterUse } from '../../domain/hosts/host.ts';
+import { type FormerMachine, type Host, type HostEntry, afterUse } from '../../domain/hosts/host.ts';
 import {
   installRevision,
   installScript,
@@ -22,14 +22,15 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import type { Machines, ObservedMachine } from '../seams/machines.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { OwnedByAnotherError } from '../docker/errors.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { stageRuntime, switchRuntime } from './change-runtime.ts';
 import { changeImage } from './change-image.ts';
-import { cleanHost } from './clean-host.ts';
+import { cleanHost, cleanUnlessReused, whyNotToWipe } from './clean-host.ts';
 import { HostPowerError, NotInstalledBySlipwayError } from './errors.ts';
 import { findHostOf, requireHostOf } from './host-of-machine.ts';
 import type { HostDeps } from './inventory.ts';
 import { isOff } from './power.ts';
-import { quarantineActor, setQuarantine } from './quarantine.ts';
+import { quarantineActor, quarantineFor, setQuarantine } from './quarantine.ts';
 import { restartHost, switchOn } from './restart-host.ts';
 import { answers, answerTimeoutMs, createRunOnHost, findArchitecture } from './run-on-host.ts';
 import type { HostSoftware, SoftwareFile } from './software.ts';
@@ -49,13 +50,37 @@ const importTimeoutMs = 30 * 60_000;
 /** mkfs discards all blocks first, which takes minutes on a large disk. */
 const disksTimeoutMs = 30 * 60_000;
 
+/** Returns the names of a cluster's authorities; undefined if the store has none. */
+export type FindAuthorities = (uid: string) => Promise<readonly string[] | undefined>;
+
 /** Runs Machines on hosts of the inventory, over SSH. */
 export function createHostMachines(
-  deps: HostDeps & { readonly software: HostSoftware; readonly isDeleted: (uid: string) => Promise<boolean>; readonly now: () => number },
+  deps: HostDeps & {
+    readonly software: HostSoftware;
+    readonly isDeleted: (uid: string) => Promise<boolean>;
+    readonly now: () => number;
+    readonly findAuthorities?: FindAuthorities;
+  },
 ): Machines & { readonly release: (entry: HostEntry, signal: AbortSignal) => Promise<void> } {
   const { inventory, runner, software, now } = deps;
 
   const [runOn, deliver] = [createRunOnHost(runner), createSoftwareSpreader(deps)];
+
+  const describeMachine = async (cluster: ClusterIdentity, machine: string): Promise<FormerMachine> => ({
+    cluster,
+    machine,
+    ...defined({ authorities: await deps.findAuthorities?.(cluster.uid) }),
+  });
+
+  /** True if the host runs another Node, or another system. A host that does not answer counts as broken, not as reused. */
+  const isReused = (host: Host, was: FormerMachine, signal: AbortSignal): Promise<boolean> =>
+    whyNotToWipe(runner, host, { was }, signal).then(
+      (refusal) => refusal?.losses !== undefined,
+      (error: unknown) => {
+        if (!(error instanceof SshError)) throw error;
+        return error instanceof HostKeyChangedError;
+      },
+    );
 
   /**
    * Cleans the host, then releases it. If cleaning fails, puts the host in quarantine first, so that no other Machine
@@ -63,11 +88,13 @@ export function createHostMachines(
    */
   const release = async ({ host, claim }: HostEntry, signal: AbortSignal): Promise<void> => {
     if (claim === undefined) return;
-    const reason = await cleanHost(runner, host, signal, claim.machine === undefined ? removeBalancerScript : cleanScript(host));
-    const { cluster, machine } = claim;
-    const was = machine === undefined ? undefined : { cluster, machine };
-    if (reason !== undefined && host.quarantined?.reinstall === undefined) {
-      await setQuarantine(inventory, host.name, { at: now(), actor: quarantineActor, reason, ...defined({ was }) });
+    const was = claim.machine === undefined ? undefined : await describeMachine(claim.cluster, claim.machine);
+    // Removing a load balancer touches only Slipway's own files, whatever else the host runs.
+    const failure = await (was === undefined
+      ? cleanHost(runner, host, signal, removeBalancerScript).then((reason) => (reason === undefined ? undefined : { reason }))
+      : cleanUnlessReused(runner, host, { was, script: cleanScript(host) }, signal));
+    if (failure !== undefined && host.quarantined?.reinstall === undefined) {
+      await setQuarantine(inventory, host.name, quarantineFor(failure, was, now()));
     }
     await inventory.update(host.name, (before) => afterUse(before, claim));
     await inventory.release(host.name, claim);
@@ -104,6 +131,12 @@ export function createHostMachines(
         );
       }
       await switchOn({ runner, now }, host, signal);
+      if (claim?.made === undefined && host.ordered === undefined) {
+        // The host's last check may be months old.
+        const refusal = await whyNotToWipe(runner, host, { was: await describeMachine(cluster, machine) }, signal);
+        if (refusal?.losses !== undefined) throw new OwnedByAnotherError(`${refusal.reason}. Take the host out of that cluster, or abort.`);
+        if (refusal !== undefined) throw new Error(`host ${host.name}: ${refusal.reason}`);
+      }
       const made = { uid: machineUid, role, owner, version, ...defined({ failureDomain }) };
       await inventory.noteMade(host.name, { cluster, machine }, made);
       await runOn(host, "installing the cluster's SSH key", admitClusterScript({ user: host.user, authorizedKey: sshAuthorizedKey }), {
@@ -195,17 +228,26 @@ export function createHostMachines(
         await discardHost(inventory, entry.host.name, `its Machine ${machine} was deleted or replaced`);
       }
       if (madeAgain !== true) return release(entry, signal);
-      const reason = await cleanHost(runner, entry.host, signal, cleanScript(entry.host));
-      if (reason !== undefined) throw new Error(`host ${entry.host.name}: ${reason}. Machine ${machine} cannot be created again on it.`);
+      const was = await describeMachine(cluster, machine);
+      const failure = await cleanUnlessReused(runner, entry.host, { was, script: cleanScript(entry.host) }, signal);
+      if (failure !== undefined) {
+        throw new Error(`host ${entry.host.name}: ${failure.reason}. Machine ${machine} cannot be created again on it.`);
+      }
     },
-    async setHostAside({ cluster, machine, hostFate }) {
+    async setHostAside({ cluster, machine, hostFate }, signal) {
       const host = (await findHostOf(inventory, cluster, machine))?.host;
-      if (host?.reinstall !== undefined && host.quarantined?.reinstall === undefined && !runsSlipway(host.facts)) {
+      const was = await describeMachine(cluster, machine);
+      if (
+        host?.reinstall !== undefined &&
+        host.quarantined?.reinstall === undefined &&
+        !runsSlipway(host.facts) &&
+        !(await isReused(host, was, signal))
+      ) {
         const why =
           hostFate === 'reinstall'
             ? ({ reinstall: 'running', reason: 'it is being installed anew' } as const)
             : ({ reinstall: 'failed', reason: `Machine ${machine} has failed on its new system` } as const);
-        await setQuarantine(inventory, host.name, { at: now(), actor: quarantineActor, was: { cluster, machine }, ...why });
+        await setQuarantine(inventory, host.name, { at: now(), actor: quarantineActor, was, ...why });
       }
       const isWaiting = ({ host: { quarantined } }: HostEntry): boolean =>
         quarantined?.reinstall === 'running' && quarantined.was?.cluster.uid === cluster.uid && quarantined.was.machine === machine;

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { HostEntry } from '../../domain/hosts/host.ts';
-import { cleanHost, cleanTimeoutMs } from './clean-host.ts';
+import { cleanUnlessReused, cleanTimeoutMs } from './clean-host.ts';
 import type { HostDeps } from './inventory.ts';
 import { lookAtUsedHosts } from './look-at-used-hosts.ts';
 import { switchOnAgain } from './power.ts';
-import { beingCleaned, endQuarantine, quarantineActor, type ForgetNode } from './quarantine.ts';
+import { beingCleaned, endQuarantine, quarantineActor, quarantineFor, setQuarantine, type ForgetNode } from './quarantine.ts';
 import { admitHosts } from './firewall.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
@@ -48,13 +48,19 @@ function isWaiting({ host: { quarantined, ordered }, claim }: HostEntry): boolea
   if (claim !== undefined || ordered !== undefined || quarantined?.actor !== quarantineActor || quarantined.reinstall !== undefined) {
     return false;
   }
+  if (quarantined.isReused) return false;
   return quarantined.reason !== beingCleaned || Date.now() - quarantined.at > cleanTimeoutMs;
 }
 
 async function tend({ inventory, runner, forgetNode, signal, warn }: Deps, { host }: HostEntry): Promise<void> {
-  const reason = await cleanHost(runner, host, signal);
+  const was = host.quarantined?.was;
+  const failure = await cleanUnlessReused(runner, host, { was }, signal);
+  if (failure?.losses !== undefined) {
+    await setQuarantine(inventory, host.name, quarantineFor(failure, was, Date.now()));
+    return warn('a host answers again, and stays in quarantine', { host: host.name, reason: failure.reason });
+  }
   // If cleaning failed because the host is off, switches it on for the next attempt.
-  if (reason !== undefined) return switchOnAgain(host, signal);
+  if (failure !== undefined) return switchOnAgain(host, signal);
   await endQuarantine({ inventory, forgetNode }, host, signal);
   warn('a host answers again, was cleaned, and is free', { host: host.name });
 }

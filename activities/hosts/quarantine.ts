@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
-import type { FormerMachine, Host, HostNote, HostQuarantine } from '../../domain/hosts/host.ts';
-import { cleanHost } from './clean-host.ts';
+import type { FormerMachine, Host, HostQuarantine } from '../../domain/hosts/host.ts';
+import { cleanUnlessReused, type NotCleaned } from './clean-host.ts';
 import { HostInUseError, ReinstallError } from './errors.ts';
 import type { HostDeps, Inventory } from './inventory.ts';
 
@@ -18,6 +18,11 @@ export async function setQuarantine(inventory: Inventory, name: string, quaranti
   await inventory.update(name, ({ quarantined: _before, ...host }) => ({ ...host, ...defined({ quarantined }) }));
 }
 
+/** Returns the quarantine of a host that was not cleaned. */
+export function quarantineFor({ reason, losses }: NotCleaned, was: FormerMachine | undefined, at: number): HostQuarantine {
+  return { at, actor: quarantineActor, reason, ...defined({ was }), ...(losses && { isReused: true }) };
+}
+
 /** Ends the quarantine of a cleaned host, and deletes the Node of its former Machine. @throws HostNotFoundError */
 export async function endQuarantine(
   { inventory, forgetNode }: { readonly inventory: Inventory; readonly forgetNode: ForgetNode },
@@ -30,14 +35,13 @@ export async function endQuarantine(
 
 /**
  * Cleans an unused host. The host stays in quarantine until it is clean; after a failure, maintainHosts tries again
- * periodically. @throws HostNotFoundError, HostInUseError
+ * periodically. Returns the losses that are not in `mayLose`; the host is not changed if there are any. @throws HostNotFoundError, HostInUseError
  */
 export async function cleanFreeHost(
   { inventory, runner, forgetNode, now }: HostDeps & { readonly forgetNode: ForgetNode; readonly now: () => number },
-  name: string,
+  { name, mayLose }: { readonly name: string; readonly mayLose?: readonly string[] },
   signal: AbortSignal,
-): Promise<void> {
-  const note = (reason: string): HostNote => ({ at: now(), actor: quarantineActor, reason });
+): Promise<readonly string[]> {
   const refuseUse = async (): Promise<Host> => {
     const { host, claim } = await inventory.find(name);
     if (claim !== undefined) throw new HostInUseError(name, claim);
@@ -47,13 +51,15 @@ export async function cleanFreeHost(
   if (before?.reinstall === 'running' && now() < before.at + (reinstall?.timeoutMs ?? 0)) {
     throw new ReinstallError(`host ${name} is being installed anew. Nothing was changed. It is free when that has ended.`);
   }
-  await setQuarantine(inventory, name, { ...defined({ was: before?.was }), ...note(beingCleaned) });
+  const was = before?.was;
+  await setQuarantine(inventory, name, quarantineFor({ reason: beingCleaned }, was, now()));
   // Checks again that the host is unused, because a Machine may have claimed it before the quarantine was set.
   const host = await refuseUse().catch(async (error: unknown) => {
     await setQuarantine(inventory, name, before);
     throw error;
   });
-  const reason = await cleanHost(runner, host, signal);
-  if (reason === undefined) return endQuarantine({ inventory, forgetNode }, host, signal);
-  await setQuarantine(inventory, name, { ...host.quarantined, ...note(reason) });
+  const failure = await cleanUnlessReused(runner, host, { was, mayLose }, signal);
+  if (failure === undefined) await endQuarantine({ inventory, forgetNode }, host, signal);
+  else await setQuarantine(inventory, name, failure.losses === undefined ? quarantineFor(failure, was, now()) : before);
+  return failure?.losses ?? [];
 }

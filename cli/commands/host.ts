@@ -114,7 +114,8 @@ function registerCheck(command: Command): void {
     .option('--all', 'check all hosts of the inventory')
     .option('--pull <image>', 'also pull this image, as the kubelet would; exit with 1 if that fails')
     .option('--clean', 'clean unused hosts that have remains of a cluster')
-    .option('-y, --yes', "do not ask, even before removing another cluster's files")
+    .option('-y, --yes', 'do not ask for confirmation')
+    .option(dataLossFlag[0], 'with --clean: also wipe hosts that run a Node of another cluster')
     .addOption(outputOption())
     .option(...reasonFlag)
     .action(async (names: readonly string[], flags: CheckFlags) => (await import('../hosts/check-hosts.ts')).checkHosts(names, flags));

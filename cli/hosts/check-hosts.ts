@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { checkImageReference } from '../../api/validation/images.ts';
-import { UsageError } from '../../client/errors.ts';
+import { ConflictError, UsageError } from '../../client/errors.ts';
 import { askInventory } from '../../client/hosts/ask-inventory.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { isQuarantined } from '../../domain/hosts/host-state.ts';
@@ -8,6 +8,7 @@ import type { HostEntry } from '../../domain/hosts/host.ts';
 import { parseHost } from '../arguments/resources.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { exitCodeOf } from '../exit-codes.ts';
+import type { DataLossFlags } from '../flags.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderFindings } from '../render/hosts.ts';
@@ -17,7 +18,8 @@ import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
 import { viewHost } from '../views/host-view.ts';
 import { withTemporal } from '../with-temporal.ts';
 
-export type CheckFlags = OutputFlags & { readonly all?: true; readonly clean?: true; readonly yes?: true; readonly pull?: string };
+export type CheckFlags = OutputFlags &
+  DataLossFlags & { readonly all?: true; readonly clean?: true; readonly yes?: true; readonly pull?: string };
 
 /** Checks hosts and prints the results. The exit code is 1 if a host cannot become a Machine. */
 export async function checkHosts(args: readonly string[], flags: CheckFlags): Promise<void> {
@@ -56,9 +58,13 @@ function isUnclean({ host, claim }: HostEntry): boolean {
 
 /**
  * Cleans unused hosts. Removes traces of Slipway's own Machines without asking, but asks before removing those of
- * another cluster, which may still be in use.
+ * another cluster. Wipes a Node that is not the host's former Machine only with --allow-data-loss.
  */
-async function cleanUnclean(session: TemporalSession, entries: readonly HostEntry[], { yes }: CheckFlags): Promise<readonly HostEntry[]> {
+async function cleanUnclean(
+  session: TemporalSession,
+  entries: readonly HostEntry[],
+  { yes, allowDataLoss }: CheckFlags,
+): Promise<readonly HostEntry[]> {
   const unclean = entries.filter(isUnclean);
   const others = unclean.filter(({ host }) => host.quarantined === undefined).map(({ host }) => host.name);
   const isAgreed =
@@ -71,7 +77,18 @@ async function cleanUnclean(session: TemporalSession, entries: readonly HostEntr
   const names = unclean.map(({ host }) => host.name).filter((name) => isAgreed || !others.includes(name));
   if (names.length === 0) return entries;
   writeStory(`cleaning ${names.join(', ')}`);
-  await askInventory(session, 'cleanHosts', { names });
+  let losses = await askInventory(session, 'cleanHosts', { names });
+  if (losses.length > 0 && allowDataLoss === true) {
+    writeStory(`wiping ${losses.join(', ')}`);
+    losses = await askInventory(session, 'cleanHosts', { names, mayLose: losses });
+  }
+  if (losses.length > 0) {
+    throw new ConflictError({
+      what: `cleaning would wipe ${losses.join(', ')}, which a cluster may still use, with the data of its Pods`,
+      unchanged: losses.length === 1 ? 'that host was not changed' : 'those hosts were not changed',
+      next: ['run the same command with --allow-data-loss', 'slipway host remove NAME   (leaves a host to its cluster)'],
+    });
+  }
   const again = new Map((await askInventory(session, 'checkHosts', { names })).map((entry) => [entry.host.name, entry]));
   return entries.map((entry) => again.get(entry.host.name) ?? entry);
 }

@@ -77,10 +77,16 @@ export type HostNote = { readonly at: number; readonly actor: string; readonly r
 /**
  * Why a host is quarantined. `was`: the Machine that may still run on it, whose kubelet would register its Node again.
  * `reinstall`: its system is being installed anew, or that has not helped. Slipway does not clean and free such a host by itself.
+ * `isReused`: it runs another Node than `was`, so only a user can have it cleaned.
  */
-export type HostQuarantine = HostNote & { readonly was?: FormerMachine; readonly reinstall?: 'running' | 'failed' };
+export type HostQuarantine = HostNote & {
+  readonly was?: FormerMachine;
+  readonly reinstall?: 'running' | 'failed';
+  readonly isReused?: true;
+};
 
-export type FormerMachine = { readonly cluster: ClusterIdentity; readonly machine: string };
+/** `authorities` are the cluster's, from `nameAuthorities`. They are recorded, because the secrets of a deleted cluster are gone. */
+export type FormerMachine = { readonly cluster: ClusterIdentity; readonly machine: string; readonly authorities?: readonly string[] };
 
 export type HostSummary = {
   /** When the host was checked, in epoch milliseconds. */

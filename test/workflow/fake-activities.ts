@@ -375,7 +375,7 @@ function inventoryActivities(act: Act): ReturnType<typeof createInventoryActivit
     runReinstall: ({ name }) => act('runReinstall', name),
     admitReinstalled: ({ name }) => act('admitReinstalled', name),
     giveUpReinstall: ({ name }) => act('giveUpReinstall', name),
-    cleanHost: () => act('cleanHost'),
+    cleanHost: () => act('cleanHost').then(() => []),
     cordonHost: () => act('cordonHost'),
     removeHost: () => act('removeHost').then(() => ({})),
     listPools: () => act('listPools').then(() => []),

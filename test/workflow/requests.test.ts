@@ -59,7 +59,7 @@ const requests: readonly Request[] = [
     calls: 2,
   },
   { type: 'checkHosts', input: { names: ['one', 'two'] }, answer: [{ host: { name: 'one' } }, { host: { name: 'two' } }] },
-  { type: 'cleanHosts', input: { names: ['one', 'two'] }, answer: {}, activity: 'cleanHost', calls: 2 },
+  { type: 'cleanHosts', input: { names: ['one', 'two'] }, answer: [], activity: 'cleanHost', calls: 2 },
   { type: 'cordonHost', input: { name: 'one' }, answer: {} },
   { type: 'removeHost', input: { name: 'one' }, answer: {} },
   {

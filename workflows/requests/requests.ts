@@ -89,9 +89,12 @@ export async function addHosts({ hosts }: { readonly hosts: readonly Parameters<
   return Promise.all(hosts.map((host) => surveying.addHost(host)));
 }
 
-/** Removes what Kubernetes has left on hosts. Hosts that are not clean afterwards stay in quarantine. */
-export async function cleanHosts({ names }: { readonly names: readonly string[] }): Promise<void> {
-  await Promise.all(names.map((name) => surveying.cleanHost({ name })));
+/**
+ * Removes what Kubernetes has left on hosts. Hosts that are not clean afterwards stay in quarantine. Returns the Nodes of other clusters
+ * that are not in `mayLose`; their hosts are unchanged.
+ */
+export async function cleanHosts({ names, ...agreed }: { readonly names: readonly string[]; readonly mayLose?: readonly string[] }) {
+  return (await Promise.all(names.map((name) => surveying.cleanHost({ name, ...agreed })))).flat();
 }
 
 /** Input of an activity, plus the name of the provider host on which the activity must run. */

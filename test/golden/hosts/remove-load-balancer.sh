@@ -1,4 +1,21 @@
 set -u
+mount_points() { cut -d ' ' -f 2 /proc/mounts | sed 's/\\040/ /g; s/\\011/\t/g; s/\\012/\n/g; s/\\134/\\/g'; }
+kept_in() (
+  [ -d "$1" ] && real=$(readlink -f "$1") || exit 0
+  mount_points | sed 's,$,/,' | while IFS= read -r point; do case $point in "$real"/*) printf '%s\n' "$point" ;; esac; done
+  find "$real" -xdev \( -name .slipway-backups -o -name '*.slipway-backup' \) -printf '%h/\n'
+)
+empty_folder() { [ -z "$1" ] || for entry in "$1"/* "$1"/.[!.]* "$1"/..?*; do rm -rf "$entry"; done; }
+rm() (
+  [ "$1" = -rf ] || { command rm "$@"; exit; }
+  shift
+  for path; do
+    [ -e "$path" ] || [ -L "$path" ] || continue
+    kept=$([ -L "$path" ] || kept_in "$path")
+    if [ -z "$kept" ]; then command rm -rf --one-file-system "$path"
+    elif ! printf '%s\n' "$kept" | grep -qxF "$(readlink -f "$path")/"; then empty_folder "$path"; fi
+  done
+)
 address=$(sed -n 's|.* address delete \([0-9.]*\)/32 dev .*|\1|p' /etc/systemd/system/slipway-keepalived.service 2>/dev/null)
 for unit in slipway-haproxy.service slipway-keepalived.service slipway-address.service; do systemctl disable --quiet --now "$unit" 2>/dev/null; done
 left=0

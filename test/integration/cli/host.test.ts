@@ -255,6 +255,17 @@ describe('slipway host check', () => {
     expect(await host.cleaned()).toBe(2);
   });
 
+  test('slipway host check --clean wipes a Node of another cluster only with --allow-data-loss, also on a host in quarantine', async () => {
+    const host = await lendHost();
+    await add(host, 'one', '--trust-on-first-use');
+    await inventory.inventory.update('one', (before) => ({ ...before, quarantined: { at: 1, actor: 'slipway', reason: 'it was off' } }));
+    await host.become({ 'occupant-node': 'db-1' });
+    expect((await slipway('check', 'one', '--clean', '--yes')).stderr).toContain('would wipe Node db-1 on host one');
+    expect(await host.cleaned()).toBe(0);
+    expect(await slipway('check', 'one', '--clean', '--allow-data-loss')).toMatchObject({ code: 0 });
+    expect(await host.cleaned()).toBe(1);
+  });
+
   test('slipway host check requires the names of hosts or --all', async () => {
     expect(await slipway('check')).toMatchObject({ code: 2, stderr: expect.stringContaining('the names of hosts or --all') });
     expect(await slipway('check', 'one', '--all')).toMatchObject({ code: 2 });

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { cleanMark, cleanScript } from '../../../domain/hosts/clean-script.ts';
+import { occupantScript, readOccupant } from '../../../domain/hosts/occupant.ts';
 import { auditLogFolder, auditSavedPath } from '../../../domain/kubeadm/paths.ts';
 import { createTestRoot, hasTestRoots } from './support/test-root.ts';
 
@@ -71,4 +72,14 @@ describe.runIf(hasTestRoots)('cleaning a host', () => {
     expect(host.run(`touch -d @1 ${auditSavedPath}\n${clean}`).stdout).toBe('left: /var/lib/kubelet\n');
     expect([...host.list('/var/lib/kubelet'), ...host.list('/var/log')]).toEqual([...backups, setAside]);
   });
+});
+
+test.runIf(hasTestRoots)('a host tells which Node it runs', () => {
+  const files = {
+    '/var/lib/kubelet/kubeadm-flags.env': 'KUBELET_KUBEADM_ARGS="--hostname-override=db-1 --node-ip=192.0.2.1"\n',
+    '/etc/kubernetes/pki/ca.crt': '-----BEGIN CERTIFICATE-----\nMIID\nabcd\n-----END CERTIFICATE-----\n',
+  };
+  const { stdout } = createTestRoot(files, { systemctl: '[ "$3" = k3s ]' }).run(occupantScript);
+  expect(readOccupant(stdout)).toEqual({ node: 'db-1', authorities: ['MIIDabcd'], hasKubelet: true });
+  expect(createTestRoot({}).run(occupantScript)).toMatchObject({ status: 0, stdout: '' });
 });

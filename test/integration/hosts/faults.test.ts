@@ -71,6 +71,41 @@ test.each([
   expect(await host.cleaned()).toBe(cleans);
 });
 
+test('a host that joins another cluster in its quarantine is not cleaned, and is not tried again', async () => {
+  const { inventory, host, runner, state } = await open();
+  await setQuarantine(inventory, 'one', { at: 0, actor: quarantineActor, reason: 'off', was: { cluster, machine: machine.machine } });
+  await host.become({ 'occupant-node': 'db-1' });
+  const tending = new AbortController();
+  await maintainHosts({ ...quickly, inventory, runner, signal: tending.signal, warn: () => tending.abort() });
+  expect([await host.cleaned(), (await state()).reason]).toEqual([
+    0,
+    expect.stringContaining('Node db-1 on host one is not Machine demo-md-0-x'),
+  ]);
+  expect((await inventory.find('one')).host.quarantined?.isReused).toBe(true);
+});
+
+test('a host that runs another Node gets no Machine, and is neither installed anew nor cleaned with its cluster', async () => {
+  const { inventory, host, infrastructure, claim, state } = await open();
+  const { signal } = new AbortController();
+  await inventory.update('one', (before) => ({ ...before, reinstall: { command: ['false'], timeoutMs: 1 } }));
+  await claim();
+  await host.become({ 'occupant-node': 'db-1' });
+  const place = {
+    address: '192.0.2.1',
+    sshPort: 22,
+    serviceSubnets: [],
+    sshAuthorizedKey: 'key',
+    sshHostKey: '',
+    spec: { extraMounts: [] },
+  };
+  await expect(
+    infrastructure.machines.ensure({ ...machine, ...place, role: 'worker', owner: 'md', version: 'v1.34.4' }, signal),
+  ).rejects.toThrow('Node db-1 on host one is not Machine demo-md-0-x');
+  expect(await infrastructure.machines.setHostAside?.({ ...machine, hostFate: 'reinstall' }, signal)).toBeUndefined();
+  await infrastructure.deleteCluster(cluster, signal);
+  expect([await host.cleaned(), (await state()).state]).toEqual([0, 'quarantined']);
+});
+
 type Fault = {
   readonly name: string;
   readonly check: string;

@@ -26,8 +26,8 @@ export function inventorySession(
     addHosts: ({ hosts }: { readonly hosts: readonly never[] }) =>
       Promise.all(hosts.map((host) => run((activities) => activities.addHost(host)))),
     checkHosts: (input) => run((activities) => activities.checkHosts(input)),
-    cleanHosts: ({ names }: { readonly names: readonly string[] }) =>
-      Promise.all(names.map((name) => run((activities) => activities.cleanHost({ name })))),
+    cleanHosts: async ({ names, ...agreed }: { readonly names: readonly string[] }) =>
+      (await Promise.all(names.map((name) => run((activities) => activities.cleanHost({ name, ...agreed }))))).flat(),
     cordonHost: (input) => run((activities) => activities.cordonHost(input)),
     removeHost: (input) => run((activities) => activities.removeHost(input)),
     listPools: (input) => run((activities) => activities.listPools(input)),
