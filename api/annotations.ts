@@ -46,6 +46,12 @@ export const allowsDataLoss = (annotations: Annotations = {}): boolean => annota
 
 export const isProtected = ({ annotations }: Metadata): boolean => annotations[DELETION_PROTECTION_ANNOTATION] === 'true';
 
+/** Returns metadata that protects its cluster. */
+export const withProtection = (metadata: Metadata): Metadata => ({
+  ...metadata,
+  annotations: { ...metadata.annotations, [DELETION_PROTECTION_ANNOTATION]: 'true' },
+});
+
 /** Returns how the manifest wants an owner's hosts to be upgraded. Undefined: Slipway decides. */
 export const upgradeChoice = (metadata: Metadata | undefined): (typeof UPGRADE_CHOICES)[number] | undefined =>
   UPGRADE_CHOICES.find((choice) => choice === metadata?.annotations[UPGRADE_ANNOTATION]);

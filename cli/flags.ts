@@ -1,12 +1,10 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { defined } from '../api/defined.ts';
 import { UsageError } from '../client/errors.ts';
-import type { ApplyRequest } from '../domain/commands/apply.ts';
 import type { OnFailure } from '../domain/state/operation.ts';
 import { parseNameOf } from './arguments/resources.ts';
 import { planOutputOption, type PlanOutputFlags } from './output.ts';
 import { parseDuration } from './render/age.ts';
-import { isLiveTerminal } from './terminal.ts';
 
 /** The --reason flag, shared by all commands that change something or issue a credential. */
 export const reasonFlag = ['--reason <text>', 'reason to record in the history'] as const;
@@ -44,10 +42,9 @@ export type FileFlags = { readonly filename: readonly string[]; readonly recursi
 export type FollowFlags = { readonly detach?: true; readonly timeout?: number };
 export type ApplyFlags = FollowFlags & PlanOutputFlags & { readonly onFailure?: OnFailure; readonly host?: string };
 
-/** Flags of `slipway create`. --yes skips the confirmation that is needed if the cluster already exists. */
-export type CreateFlags = ApplyFlags & { readonly yes?: true };
-
-export type ConfirmedApplyFlags = CreateFlags & DataLossFlags & WindowFlags & { readonly force?: true; readonly plan?: string };
+export type ConfirmedApplyFlags = ApplyFlags &
+  DataLossFlags &
+  WindowFlags & { readonly yes?: true; readonly force?: true; readonly plan?: string };
 
 export function addFollowFlags(command: Command): Command {
   return command
@@ -71,22 +68,12 @@ export function addApplyFlags(command: Command): Command {
     .addOption(
       new Option(
         '--on-failure <what>',
-        'when all retries have failed: block waits for your decision, undo rolls back, retain keeps what was created (default: block on a terminal, undo without one)',
+        'when all retries have failed: block (the default) waits for your decision, undo deletes a new cluster without data, retain ends the operation',
       ).choices(['block', 'undo', 'retain']),
     )
     .addOption(planOutputOption())
     .option('--host <name>', 'provider host for a new cluster (default: the suitable host with the fewest clusters)')
     .option(...reasonFlag);
-}
-
-/**
- * Returns the value of --on-failure. The default is "block" on a terminal. Without a terminal it is "undo", because no user is there to
- * resume a Blocked operation.
- */
-export function onFailureOrDefault({ onFailure }: ApplyFlags): Pick<ApplyRequest, 'onFailure' | 'onFailureByDefault'> {
-  return onFailure === undefined
-    ? { onFailure: isLiveTerminal(process.stderr) ? 'block' : 'undo', onFailureByDefault: true }
-    : { onFailure };
 }
 
 /** Parses a --reason that must not be empty. */

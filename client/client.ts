@@ -98,7 +98,6 @@ async function apply(session: TemporalSession, text: string, options: ApplyOptio
     ...(allowDataLoss === true && { allowDataLoss }),
     actor: currentActor(),
     onFailure: 'block',
-    onFailureByDefault: true,
     ...defined({ reason, seenRevision: plan?.revision }),
   });
   for (const warning of warnings) onWarning?.(warning);

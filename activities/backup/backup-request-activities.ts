@@ -77,7 +77,7 @@ export function createBackupRequestActivities(
   };
 
   return {
-    async findBackupSource(request: { cluster: string; uid?: string }): Promise<BackupSource> {
+    async findBackupSource(request: { cluster: string; uid?: string; isLast?: true }): Promise<BackupSource> {
       const state = await findManaged(clusters, request.cluster);
       const { identity, desired, machines, steps } = state;
       // Refuses the backup if the cluster was deleted and recreated under the same name. The backup schedule stays, because it may now
@@ -87,7 +87,7 @@ export function createBackupRequestActivities(
           `cluster ${request.cluster} was deleted and created again (UID ${identity.uid}, not ${request.uid}). No backup was taken. If this happens again, remove the old cluster's schedule: slipway backup schedule cluster/${request.cluster} --remove`,
         );
       }
-      const refusal = findBackupRefusal(state);
+      const refusal = findBackupRefusal(state, request);
       if (refusal !== undefined) throw new AdmissionRefusedError(`${refusal}. No backup was taken; earlier ones are unharmed.`);
       const { files } = desired.controlPlane.bootstrap;
       return {

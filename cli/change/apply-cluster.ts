@@ -11,19 +11,19 @@ import { startSimulatorFor } from '../../client/change/start-simulator.ts';
 import { ConflictError } from '../../client/errors.ts';
 import { planInventory, describeComing } from '../../client/hosts/plan-inventory.ts';
 import { shellWord } from '../../client/shell-word.ts';
-import { isManaged } from '../../client/temporal/clusters.ts';
+import { findCluster } from '../../client/temporal/clusters.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { toolPath } from '../../config/tool-paths.mjs';
-import type { ApplyRequest } from '../../domain/commands/apply.ts';
+import { type ApplyRequest, specificationHash } from '../../domain/commands/apply.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
-import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan, uninstallsReleases } from '../../domain/plan/cluster-plan.ts';
+import { hasChanges, hasDrifted, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { exitCodeOf } from '../exit-codes.ts';
-import { onFailureOrDefault, type ApplyFlags, type ConfirmedApplyFlags, type CreateFlags } from '../flags.ts';
+import type { ApplyFlags, ConfirmedApplyFlags } from '../flags.ts';
 import { terminalDialog } from '../hosts/terminal-dialog.ts';
 import { renderNext } from '../render/next.ts';
 import { renderPlan, renderPlanNotes } from '../render/plan.ts';
-import { canAsk, colorsFor, writeStory, writeSuccess } from '../terminal.ts';
+import { colorsFor, writeStory, writeSuccess } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { followAnswer, followOthers } from './carry-out.ts';
 import { requestPlan, agreeToLose } from './change-after-plan.ts';
@@ -31,7 +31,7 @@ import { heedOtherFleets } from '../fleet/other-fleets.ts';
 import { listPlannedHosts } from '../../domain/commands/planned-hosts.ts';
 
 /** Safety fields of an apply request: the revision and plan that the user saw, and whether --force was given. */
-type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan' | 'mayLose' | 'hosts'>;
+type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'seenSpecification' | 'plan' | 'mayLose' | 'hosts'>;
 
 /** The cluster workflow's answer to an apply; undefined if the user declined the plan. */
 export type Applied = CommandAccepted | undefined;
@@ -98,30 +98,26 @@ export function otherPlan(where: string, { wanted, now }: { readonly wanted: str
 }
 
 /**
- * Creates a cluster and shows the progress. If the cluster already exists, prints the changes and asks for confirmation first, because the
- * defaults of omitted flags could remove Machines.
- * @throws UsageError if confirmation is needed but there is no terminal and no --yes
+ * Creates a cluster and shows the progress. Repeating it continues the create, and changes no cluster that exists.
+ * @throws ConflictError if a cluster of that name differs
  */
-export async function createCluster(desired: DesiredCluster, flags: CreateFlags): Promise<Applied> {
+export async function createCluster(desired: DesiredCluster, flags: ApplyFlags): Promise<CommandAccepted> {
+  const { name } = desired;
   return withTemporal(async (session) => {
     await startSimulatorFor(session, desired);
     const sealed = await sealSecrets(session, desired);
-    const plan = (await isManaged(session, desired.name))
-      ? await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed } }, flags)
-      : undefined;
-    if (plan?.action !== 'change') return carryOut(session, { desired: sealed, flags, changeRequest: {} });
-    writeStory(`Cluster ${desired.name} already exists.\n${renderPlan(plan, colorsFor(process.stderr), flags)}`);
-    const loss = mayLoseMachines(plan) ? 'Machines' : uninstallsReleases(plan) ? 'Helm releases' : undefined;
-    const agreed =
-      (loss === undefined && !canAsk()) ||
-      (await confirmOrRefuse({
-        yes: flags.yes,
-        question: 'Apply these changes?',
-        what: `cluster ${desired.name} already exists${loss === undefined ? '' : ` and may lose ${loss}`}`,
-      }));
-    if (!agreed) {
-      writeStory('nothing was changed');
-      return undefined;
+    const found = await findCluster(session, name);
+    // The cluster's workflow refuses the request if somebody creates or changes the cluster meanwhile.
+    const asNew = { seenSpecification: specificationHash(undefined) };
+    if (found === undefined) return carryOut(session, { desired: sealed, flags, changeRequest: asNew });
+    const plan = await requestPlan(session, { cluster: name, command: 'apply', request: { desired: sealed } }, flags);
+    if (plan.action === 'change' || (plan.action === 'resume' && found.phase === 'Provisioned')) {
+      throw new ConflictError({
+        what: `cluster ${name} already exists, and differs`,
+        unchanged: 'nothing was changed',
+        evidence: [...plan.changes, ...(plan.action === 'resume' ? plan.reasons : [])].join('\n'),
+        next: [`slipway generate cluster ${name} … | slipway apply -f -   (changes it after a plan)`, `slipway delete cluster ${name}`],
+      });
     }
     return carryOut(session, { desired: sealed, flags, changeRequest: agreedTo(plan) });
   });
@@ -146,7 +142,7 @@ async function carryOut(
     desired,
     isPlanned: true,
     ...defined({ host: flags.host }),
-    ...onFailureOrDefault(flags),
+    onFailure: flags.onFailure ?? 'block',
     ...currentCaller(),
     ...changeRequest,
   });

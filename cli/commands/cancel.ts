@@ -11,7 +11,6 @@ export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Cancels an operation and stops its running steps. What it has created stays: `apply` continues later, and `delete` removes it.\n' +
-        'If the operation was started with --on-failure=undo, what it has created is removed.\n' +
         'For a fleet, cancels the operations that it has started, and begins no more until `slipway resume fleet NAME`.',
     )
     .argument('<operation...>', 'an operation such as demo-create-1 (slipway get operations); or fleet NAME')

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { addGenerateFlags, generateFrom, type GenerateFlags } from '../arguments/generate-flags.ts';
 import { createCluster, tellNextCommands } from '../change/apply-cluster.ts';
 import { parseOrExplain } from '../change/manifest-input.ts';
-import { addApplyFlags, type CreateFlags } from '../flags.ts';
+import { addApplyFlags, type ApplyFlags } from '../flags.ts';
 
 export function register(command: Command): void {
   command.description('Creates a cluster from flags, without a manifest.');
@@ -10,10 +10,10 @@ export function register(command: Command): void {
     .summary('create a cluster from flags')
     .description(
       'The same as `slipway generate cluster NAME … | slipway apply -f -`, but creates a new cluster without asking.\n' +
-        'An existing cluster is changed to match the flags and their defaults, after you have confirmed the plan.',
+        'It never changes a cluster that exists.',
     )
     .option('-y, --yes', 'do not ask for confirmation')
-    .action(async (name: string, flags: GenerateFlags & CreateFlags) => {
+    .action(async (name: string, flags: GenerateFlags & ApplyFlags) => {
       const [{ cluster: desired }] = (await parseOrExplain([{ text: await generateFrom(name, flags), source: 'generated' }])).manifests;
       tellNextCommands(desired, await createCluster(desired, flags), flags);
     });

@@ -42,8 +42,8 @@ export function register(command: Command): void {
 async function showReal(flags: ApplyFlags): Promise<void> {
   const { hasOwnServer } = await bringUp({}, { mayCompile: false });
   const [{ cluster: desired }] = (await parseOrExplain(await readManifests({ paths: [join(examples, 'demo.yaml')] }))).manifests;
-  const applied = await createCluster(desired, { ...flags, yes: true });
-  if (applied?.result === 'unchanged') await tellTimings(desired.name);
+  const applied = await createCluster(desired, flags);
+  if (applied.result === 'unchanged') await tellTimings(desired.name);
   const kubeconfig = await storeKubeconfig(desired.name);
   const kubectl = createKubectl(kubeconfig);
   writeStory('deploying examples/demo-workload.yaml: two Pods on two machines, and a Service');

@@ -1,14 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { newestRelease, releaseBefore } from '../../api/kubernetes-releases.mjs';
 import { providerOf } from '../../api/provider-name.ts';
-import { currentCaller } from '../../client/actor.ts';
 import { SetupError } from '../../client/errors.ts';
 import { localHome } from '../../client/local/home.ts';
 import { switchOff } from '../../client/local/simulator.ts';
 import { fetchCluster, findCluster } from '../../client/temporal/clusters.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { applyAfterPlan } from '../change/apply-cluster.ts';
-import { carryOut } from '../change/carry-out.ts';
+import { deleteCluster } from '../change/delete-cluster.ts';
 import { parseOrExplain, readManifests } from '../change/manifest-input.ts';
 import type { ApplyFlags } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
@@ -45,7 +44,7 @@ async function deleteEarlierCluster(session: TemporalSession): Promise<void> {
   const earlier = await findCluster(session, simulatedCluster);
   if (earlier === undefined || providerOf(earlier.desired.controlPlane.infrastructure) !== 'simulator') return;
   writeHeading('Deleting the simulated cluster of the last demo');
-  await carryOut(session, { cluster: simulatedCluster, command: 'delete', request: currentCaller() }, {});
+  await deleteCluster(session, earlier, { yes: true, skipBackup: true, allowDataLoss: true });
 }
 
 /** Switches a worker off, and returns the ID of the operation that remediates it. */

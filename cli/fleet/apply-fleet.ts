@@ -88,10 +88,8 @@ function hasOtherClusters({ name, waves }: DesiredFleet, before: FleetView | und
   return name !== DEFAULT_FLEET && waves.flatMap(({ clusters }) => clusters).join() !== known?.join();
 }
 
-function optionsOf({ onFailure, force, outsideWindow }: ConfirmedApplyFlags): FleetOptions {
-  // Without --on-failure, a failed create is kept even without a terminal, because a fleet never deletes a cluster.
-  const failure = onFailure === undefined ? ({ onFailure: 'block', onFailureByDefault: true } as const) : { onFailure };
-  return { ...currentCaller(), ...failure, ...defined({ force, outsideWindow }) };
+function optionsOf({ onFailure = 'block', force, outsideWindow }: ConfirmedApplyFlags): FleetOptions {
+  return { ...currentCaller(), onFailure, ...defined({ force, outsideWindow }) };
 }
 
 function concludeUnchanged({ name }: DesiredFleet, { members }: FleetPlan, { detach }: ConfirmedApplyFlags): void {

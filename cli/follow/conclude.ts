@@ -102,7 +102,7 @@ function concludeClosed(followed: Closed, { cluster, operationId }: Subject): vo
       if (operation !== undefined && !hasRank(operation, 'deletion')) {
         throw new OperationCancelledError({ what: `cluster ${cluster} was deleted while ${operationId} was under way` });
       }
-      writeSuccess(`cluster ${cluster} is deleted: no machine, network, volume or secret of it is left`);
+      writeSuccess(`cluster ${cluster} is deleted`);
       return;
     case 'released':
       writeSuccess(`cluster ${cluster} is released: it keeps running, and Slipway no longer manages it`);
@@ -120,14 +120,10 @@ function halfRemoved(operation: Operation, { state }: Progress): readonly string
   return [...back, ...tooFar].map(({ name }) => `the removal of Machine ${name} has begun, and the next operation completes it`);
 }
 
-/** Returns the error for an operation that was rolled back. `evidence` is its failure message; undefined if the user cancelled it. */
-function undone(operationId: string, evidence: string | undefined): OperationFailedError | OperationCancelledError {
-  if (evidence === undefined) {
-    return new OperationCancelledError({ what: `${operationId} was cancelled and undone`, unchanged: 'nothing of it is left' });
-  }
+function undone(operationId: string, evidence: string | undefined): OperationFailedError {
   return new OperationFailedError({
-    what: `${operationId} failed and was undone: nothing of it is left`,
+    what: `${operationId} failed and was undone: its cluster is deleted`,
     evidence,
-    next: ['fix the cause, then apply again; --on-failure=block keeps the cluster for inspection'],
+    next: ['fix the cause, then apply again; without --on-failure=undo, the cluster stays for inspection'],
   });
 }

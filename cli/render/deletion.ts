@@ -1,31 +1,35 @@
-import type { BackupFacts } from '../../domain/backup/backup-health.ts';
-import { claimsOf, describeClaims } from '../../domain/state/machine-data.ts';
-import type { ClusterObservation } from '../../domain/state/observation.ts';
-import type { PlanOutputFlags } from '../output.ts';
-import { formatAge } from './age.ts';
+import { type ClusterDeletion, describeLeftBehind } from '../../domain/loss/with-cluster.ts';
 import { printableLine } from '../../domain/printable.ts';
+import { describeClaims } from '../../domain/state/machine-data.ts';
+import type { ResultOf } from '../../client/temporal/run-workflow.ts';
+import type { PlanOutputFlags } from '../output.ts';
 
-type Deletion = {
-  readonly data: ClusterObservation['data'];
-  readonly backups: Pick<BackupFacts, 'newest' | 'problem'>;
-  readonly now: number;
-};
+type Deletion = { readonly deletion: ClusterDeletion; readonly data: readonly string[]; readonly isBackedUp: boolean };
 
-/** Returns what the deletion of a cluster loses: the volumes on its Machines, and whatever is newer than its newest backup. */
-export function renderDeletion({ data, backups, now }: Deletion, { output }: PlanOutputFlags = {}): string {
-  const [mostClaims, mostCharacters] = output === 'wide' ? [Infinity, Infinity] : [30, 4000];
-  return [describeVolumes(data, mostClaims), describeBackups(backups, now)].map((line) => printableLine(line, mostCharacters)).join('\n');
+/** Returns what the deletion of a cluster destroys, and what it leaves. */
+export function renderDeletion({ deletion, data, isBackedUp }: Deletion, { output }: PlanOutputFlags = {}): string {
+  const [most, mostCharacters] = output === 'wide' ? [Infinity, Infinity] : [30, 4000];
+  const left = describeLeftBehind(deletion);
+  return [
+    data.length === 0
+      ? 'Its Machines hold no volumes.'
+      : `It destroys the data of ${describeClaims(data, most)}. Backups do not contain volumes.`,
+    ...left.slice(0, most).map((line) => `The ${line}.`),
+    ...(left.length > most ? [`${left.length - most} more volumes stay in their cloud.`] : []),
+    isBackedUp ? 'Slipway takes a last backup first.' : 'Slipway takes no last backup.',
+  ]
+    .map((line) => printableLine(line, mostCharacters))
+    .join('\n');
 }
 
-function describeVolumes(data: Deletion['data'], mostClaims: number): string {
-  if (data?.known !== true) return `Its volumes could not be read${data === undefined ? '' : `: ${data.reason}`}`;
-  const claims = claimsOf(data.value);
-  return claims.length === 0
-    ? 'Its Machines hold no volumes.'
-    : `Its Machines hold the data of ${describeClaims(claims, mostClaims)}. Backups do not contain volumes.`;
-}
-
-function describeBackups({ newest, problem }: Deletion['backups'], now: number): string {
-  if (problem !== undefined) return `Its backups could not be read: ${problem}`;
-  return newest === undefined ? 'It has no backup.' : `Its newest backup, ${newest.id}, is ${formatAge(now - newest.createdAt)} old.`;
+/** Returns what to say after a deletion: what still costs money, and how to get the cluster back. */
+export function renderRemains(
+  cluster: string,
+  { backup, noBackup, left }: Pick<ResultOf<'requestDeletion'>, 'backup' | 'noBackup' | 'left'>,
+) {
+  const costs = left.length === 0 ? [] : ['a cloud charges for a volume until you delete it there'];
+  return {
+    warnings: [...(noBackup === undefined ? [] : [noBackup]), ...left, ...costs].map((line) => printableLine(line, 1000)),
+    story: backup && `its backups stay, the last is ${backup}: slipway recover cluster/NEW --from cluster/${cluster}`,
+  };
 }

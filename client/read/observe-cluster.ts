@@ -16,7 +16,7 @@ const OBSERVE_TIMEOUT_MS = 20_000;
 export async function observeCluster(
   session: TemporalSession,
   { identity, allocation }: ClusterState,
-  also: { readonly data?: true; readonly addons?: readonly Addon[] } = {},
+  also: { readonly data?: true; readonly volumes?: true; readonly addons?: readonly Addon[] } = {},
 ): Promise<ClusterObservation> {
   if (allocation === undefined) return unknownObservation('the cluster has no network yet', Date.now());
   return fetchObservation(session, { cluster: { identity, allocation }, ...also }).catch(
@@ -26,7 +26,7 @@ export async function observeCluster(
 
 export async function fetchObservation(
   session: TemporalSession,
-  input: { readonly cluster: ClusterAccessReference; readonly data?: true; readonly addons?: readonly Addon[] },
+  input: { readonly cluster: ClusterAccessReference; readonly data?: true; readonly volumes?: true; readonly addons?: readonly Addon[] },
   timeoutMs = OBSERVE_TIMEOUT_MS,
 ): Promise<ClusterObservation> {
   const idPrefix = `${clusterWorkflowId(input.cluster.identity.name)}/observe`;

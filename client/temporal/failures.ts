@@ -125,6 +125,12 @@ function translateCause(error: Error, attempt: Attempt): CliError {
   const root = causes.find((cause) => cause instanceof ApplicationFailure) ?? causes.at(-1);
   if (root instanceof TimeoutFailure) return tooSlow(attempt, error);
   const type = root instanceof ApplicationFailure ? (root.type ?? '').replace(/Error$/, '') : '';
-  const { where, unchanged, next } = attempt;
+  const { where, unchanged, next = adviceOf(root) } = attempt;
   return new (byType[type] ?? GeneralError)({ what: messageOf(root), cause: error, where, unchanged, next });
+}
+
+/** Returns the commands that a refusal suggests. */
+function adviceOf(error: unknown): readonly string[] | undefined {
+  const [detail]: readonly unknown[] = (error instanceof ApplicationFailure && error.details) || [];
+  return typeof detail === 'object' && detail !== null && 'next' in detail && Array.isArray(detail.next) ? detail.next : undefined;
 }

@@ -8,11 +8,11 @@ import { runningSteps } from '../state/plan-parts.ts';
  * Returns why a cluster cannot be backed up now; undefined if it can. During a recovery the data is incomplete, and a
  * backup of it could displace good ones.
  */
-export function findBackupRefusal(state: ClusterState): string | undefined {
+export function findBackupRefusal(state: ClusterState, { isLast }: { readonly isLast?: true } = {}): string | undefined {
   const { name } = state.identity;
   const operation = state.operations.find((candidate) => hasRank(candidate, 'recovery') && isOpen(candidate));
   // A change that was asked for after the restore takes a backup first, and the recovery ends only with that change.
-  if (operation !== undefined && !runningSteps(state).some(({ kind }) => kind === 'TakeBackup')) {
+  if (operation !== undefined && isLast !== true && !runningSteps(state).some(({ kind }) => kind === 'TakeBackup')) {
     return `cluster ${name} is being recovered (operation ${operation.id}), so it cannot be backed up until the recovery has ended`;
   }
   if (state.phase === 'Deleting') return `cluster ${name} is being deleted`;

@@ -1,5 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { keepProtection } from '../loss/keep-protection.ts';
 import { sortRemovals, takeBack } from '../steps/take-back.ts';
 import { noWayBack, noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { startOperation } from '../state/accept-command.ts';
@@ -30,7 +31,7 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   if (way.action === 'end') return endBlocked(state, operation, decision, way.result);
   if (way.action === 'refuse') return refuseAbort(state, operation, way.reason);
   if (previous === undefined) return refuseAbort(state, operation, 'has no earlier state to restore');
-  const { desired, lowered } = withoutNewerWorkers(withScopeOf(state.desired, previous, scope));
+  const { desired, lowered } = withoutNewerWorkers(withScopeOf(state.desired, keepProtection(previous, state.desired), scope));
   const against = whyTooLate(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
   const { back, running, tooFar } = sortRemovals(state, operation);

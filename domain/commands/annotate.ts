@@ -5,13 +5,16 @@ import {
   HOOK_PREFIXES,
   DELETION_PROTECTION_ANNOTATION,
   isMachineAnnotation,
+  isProtected,
   checkAnnotationValue,
 } from '../../api/annotations.ts';
+import { compareDesired } from '../../api/compare/compare-desired.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { checkLabelKey } from '../../api/validation/labels.ts';
 import { recordRolloutControl, accept, refuse, type Caller, type Decision } from './command.ts';
+import { storedName } from './merge-apply.ts';
 import { withAnnotations, annotationsOf, templateAnnotations } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
@@ -41,7 +44,9 @@ export function annotate(state: ClusterState, request: Caller & AnnotationChange
   if (!isNew) return accept(state, 'unchanged', { message: `${what} already has these annotations` });
 
   const annotated =
-    machine === undefined ? annotateCluster(state, request) : changeMachine(state, name, () => annotateMachine(state, machine, request));
+    machine === undefined
+      ? annotateCluster(state, request, now)
+      : changeMachine(state, name, () => annotateMachine(state, machine, request));
   const changes = [...Object.keys(set), ...remove.map((key) => `${key}-`)];
   const saying = { actor, at: now, ...defined({ reason }), subject: name ?? `cluster/${cluster}`, action: `annotate ${changes.join(' ')}` };
   return accept(recordRolloutControl(annotated, { saying }), 'changed', { message: `${what} is annotated` });
@@ -51,13 +56,21 @@ function changed(annotations: Annotations, { set, remove }: AnnotationChange): A
   return { ...Object.fromEntries(Object.entries(annotations).filter(([key]) => !remove.includes(key))), ...set };
 }
 
-/** Changes the specification that an abort restores as well, so that an abort does not remove the protection. */
-function annotateCluster(state: ClusterState, change: AnnotationChange): ClusterState {
+/** Changes the specification that an abort restores as well. Records who has protected the cluster, so that no older manifest ends that. */
+function annotateCluster({ overrides = [], ...state }: ClusterState, change: Caller & AnnotationChange, at: number): ClusterState {
   const annotated = (desired: DesiredCluster): DesiredCluster => ({
     ...desired,
     metadata: { ...desired.metadata, annotations: changed(desired.metadata.annotations, change) },
   });
-  return { ...state, desired: annotated(state.desired), ...defined({ previous: state.previous && annotated(state.previous) }) };
+  const desired = annotated(state.desired);
+  const fields = compareDesired(state.desired, desired).map(({ field }) => storedName(field));
+  const set = isProtected(desired.metadata) ? fields.map((field) => ({ field, actor: change.actor, operation: 'annotate', at })) : [];
+  return {
+    ...state,
+    desired,
+    ...defined({ previous: state.previous && annotated(state.previous) }),
+    ...withoutEmpty({ overrides: [...overrides.filter(({ field }) => !fields.includes(field)), ...set] }),
+  };
 }
 
 /** Remembers which of the template's annotations are removed from the Machine, because the template still has them. */

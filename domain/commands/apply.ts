@@ -30,8 +30,6 @@ export type ApplyRequest = Caller & {
   /** UID and provider host that the admission workflow chose for the cluster. Used only if the cluster is new. */
   readonly placement: ClusterPlacement;
   readonly onFailure: OnFailure;
-  /** True if the user did not pass --on-failure. A resumed create then keeps the --on-failure value that it started with. */
-  readonly onFailureByDefault?: true;
   /** Set by --force: the manifest overwrites values that commands such as `scale` have set since the last apply. */
   readonly force?: true;
   /** The plan that the user saw and confirmed. */
@@ -173,12 +171,9 @@ function takeOverFields(state: ClusterState, { desired: manifest, askedAt }: App
  * would leave a rollout, images of hosts or ClusterResourceSets unfinished.
  */
 function resumeStopped(state: ClusterState, request: ApplyRequest, now: number): ClusterState {
-  const { actor, reason, onFailureByDefault } = request;
+  const { actor, reason, onFailure } = request;
   const stopped = unfinishedOperations(state).filter(({ phase }) => phase !== 'Running');
   const resumed = stopped.findLast((each) => operationKind(each).goal === 'manifest') ?? stopped.findLast(isRollout) ?? stopped.at(-1);
-  // Without --on-failure, keeps the stopped operation's setting. The default without a terminal is `undo`, which could delete a cluster
-  // that was retained after a failed create and is now in use.
-  const onFailure = onFailureByDefault === true ? (resumed?.onFailure ?? 'block') : request.onFailure;
   return startOperation(state, {
     verb: resumed?.verb ?? 'create',
     actor,

@@ -1,11 +1,18 @@
-import { isProtected, DELETION_PROTECTION_ANNOTATION } from '../../api/annotations.ts';
+import { isProtected } from '../../api/annotations.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import { explainProtection } from '../loss/decide-deletion.ts';
 import { startOperation } from '../state/accept-command.ts';
-import { type ClusterState, currentOperation } from '../state/cluster-state.ts';
+import { type ClusterState, currentOperation, isInitialized } from '../state/cluster-state.ts';
 import { hasRank } from '../state/operation-kinds.ts';
 import { type Decision, accept, operationFor, refuse, type Caller, type Refusal } from './command.ts';
 
+export type DeleteRequest = Caller & {
+  /** Set once the workflow `requestDeletion` has found that nothing is lost unasked. Its lines name what the deletion leaves. */
+  readonly prepared?: readonly string[];
+};
+
 /** Deletes the cluster with everything that belongs to it. */
-export function deleteCluster(state: ClusterState, request: Caller, now: number): Decision {
+export function deleteCluster(state: ClusterState, request: DeleteRequest, now: number): Decision {
   const operation = currentOperation(state);
   // A repeated delete also attaches to a delete that has just succeeded, because the cluster workflow is about to close.
   const isUnderWay = hasRank(operation, 'deletion') && (operation?.phase === 'Running' || operation?.phase === 'Succeeded');
@@ -16,15 +23,16 @@ export function deleteCluster(state: ClusterState, request: Caller, now: number)
   }
   const refusal = refuseProtected(state);
   if (refusal !== undefined) return refusal;
-  const { changes: _none, ...start } = operationFor(request, [], now);
+  if (request.prepared === undefined && state.phase !== 'Deleting' && isInitialized(state)) {
+    return refuse('Conflict', `cluster ${cluster} may hold data. slipway delete cluster ${cluster} checks that, and takes a last backup`);
+  }
+  const { changes, ...rest } = operationFor(request, request.prepared ?? [], now);
+  const start = { ...rest, ...withoutEmpty({ changes }) };
   return accept(startOperation(state, { verb: 'delete', ...start }), 'started', { reasons: [`cluster ${cluster} is deleted`] });
 }
 
 /** Refuses the deletion of a protected cluster. A deletion that has already begun may continue. */
 export function refuseProtected({ identity, desired, phase }: ClusterState): Refusal | undefined {
   if (!isProtected(desired.metadata) || phase === 'Deleting') return undefined;
-  return refuse(
-    'Conflict',
-    `cluster ${identity.name} is protected from deletion by its annotation ${DELETION_PROTECTION_ANNOTATION}. To remove the protection: slipway annotate cluster/${identity.name} ${DELETION_PROTECTION_ANNOTATION}-`,
-  );
+  return refuse('Conflict', explainProtection({ identity }));
 }

@@ -1,3 +1,4 @@
+import { DELETION_PROTECTION_ANNOTATION, isProtected, withProtection } from '../../api/annotations.ts';
 import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { usualReplicas } from '../../api/usual-replicas.ts';
@@ -26,7 +27,7 @@ export type MergedApply = {
  * has set a field since the last apply, reports a conflict instead of silently overwriting it.
  */
 export function mergeApply({ current, overrides, manifest }: Merge): MergedApply {
-  const marked = leaveToAutoscaler(settleSafeguards(manifest, current), overrides);
+  const marked = leaveToAutoscaler(settleSafeguards(inheritProtection(manifest, current), current), overrides);
   const { desired, restarted } = keepRestarts(current, keepReplicas(current, marked, overrides), overrides);
   const changes = compareDesired(current, desired);
   const leftOut = new Set([...leftOutFields(marked), ...restarted]);
@@ -36,6 +37,12 @@ export function mergeApply({ current, overrides, manifest }: Merge): MergedApply
   });
   // A field stays recorded as set by a command such as `scale` only if the manifest omits it. Otherwise the manifest owns it again.
   return { desired, changes, conflicts, overrides: overrides.filter(({ field }) => leftOut.has(field)) };
+}
+
+/** A manifest ends the deletion protection only by naming it. */
+function inheritProtection(manifest: DesiredCluster, current: DesiredCluster): DesiredCluster {
+  const isKept = isProtected(current.metadata) && !(DELETION_PROTECTION_ANNOTATION in manifest.metadata.annotations);
+  return isKept ? { ...manifest, metadata: withProtection(manifest.metadata) } : manifest;
 }
 
 /** Ignores the replicas in an applied manifest if they are unchanged since autoscaling began, so that the autoscaler's number stays. */

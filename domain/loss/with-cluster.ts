@@ -1,7 +1,7 @@
 import { isProtected } from '../../api/annotations.ts';
 import { existingMachines } from '../state/breakfix.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { claimsOf, unreadVolumes } from '../state/machine-data.ts';
+import { claimsOf, describeClaims, unreadVolumes } from '../state/machine-data.ts';
 import type { ClusterObservation, ObservedVolume } from '../state/observation.ts';
 import { hasJoined, type Machine } from '../state/machine.ts';
 import { isReused } from '../state/recovery.ts';
@@ -11,7 +11,7 @@ import { lostWithMachine } from './with-machine.ts';
 /** The deletion of a cluster, by `delete` or as the undo of its create. */
 export type ClusterDeletion = {
   readonly state: ClusterState;
-  readonly observation: Pick<ClusterObservation, 'machines' | 'data' | 'volumes'>;
+  readonly observation: Pick<ClusterObservation, 'apiServer' | 'machines' | 'data' | 'volumes'>;
 };
 
 /** CSI drivers whose disks a cloud keeps. Any other storage, such as Longhorn, Rook or an NFS server, may run on the cluster's Machines. */
@@ -22,14 +22,21 @@ const isInCloud = ({ driver = '' }: ObservedVolume): boolean => cloudDrivers.tes
 
 export function lostWithCluster({ state, observation }: ClusterDeletion): readonly Loss[] {
   // A deletion that has begun may continue, because the store has already marked the cluster as deleted.
-  if (state.phase === 'Deleting' && state.operations.every(({ phase }) => phase !== 'Undoing')) return [];
+  if (state.phase === 'Deleting') return [];
   const protection: readonly Loss[] = isProtected(state.desired.metadata) ? [{ kind: 'protected cluster', name: state.identity.name }] : [];
   return [...protection, ...lostData({ state, observation })];
 }
 
-function lostData({ state, observation: { machines, data, volumes } }: ClusterDeletion): readonly Loss[] {
+/** Returns the cluster's Machines, also those in breakfix, unless their provider says that they are gone. */
+export function stillExisting({ state, observation: { machines } }: ClusterDeletion): readonly Machine[] {
   const found = machines.known && new Set(machines.value.filter((each) => each.state !== 'absent').map(({ name }) => name));
-  const left = existingMachines(state).filter((machine) => hasRunPods(state, machine) && (found === false || found.has(machine.name)));
+  return existingMachines(state).filter(({ name }) => found === false || found.has(name));
+}
+
+function lostData(deletion: ClusterDeletion): readonly Loss[] {
+  const { state, observation } = deletion;
+  const { data, volumes } = observation;
+  const left = stillExisting(deletion).filter((machine) => hasRunPods(state, machine));
   if (left.length === 0) return [];
   if (data?.known !== true || volumes?.known !== true) return [{ kind: 'data', name: unreadVolumes }];
   const removed = new Set(state.machines.map(({ name }) => name));
@@ -47,7 +54,9 @@ function hasRunPods(state: ClusterState, machine: Machine): boolean {
   return hasJoined(machine) || machine.phase === 'Deleting' || isReused(state, machine.name);
 }
 
-/** Returns the volumes that outlive a cluster. Their cloud goes on charging for them. */
-export function volumesLeftBehind({ volumes }: Pick<ClusterObservation, 'volumes'>): readonly ObservedVolume[] {
-  return volumes?.known === true ? volumes.value.filter(isInCloud) : [];
+/** Returns a line for each volume that outlives the cluster. */
+export function describeLeftBehind({ observation: { volumes } }: ClusterDeletion): readonly string[] {
+  return (volumes?.known === true ? volumes.value.filter(isInCloud) : []).map(
+    ({ claim, driver, handle }) => `volume ${handle} of ${driver}, with the data of ${describeClaims([claim])}, stays in its cloud`,
+  );
 }

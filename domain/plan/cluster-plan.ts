@@ -55,14 +55,6 @@ export function hasChanges({ action }: ClusterPlan): boolean {
   return action === 'create' || action === 'change' || action === 'resume';
 }
 
-/**
- * True if the plan removes more Machines of an owner than it creates. Also true if the plan is incomplete, because the unknown steps might
- * do so.
- */
-export function mayLoseMachines({ steps, waiting }: Pick<ClusterPlan, 'steps' | 'waiting'>): boolean {
-  return waiting.length > 0 || [...Map.groupBy(steps, ({ owner }) => owner).values()].some((own) => countLostMachines(own) > 0);
-}
-
 /** Returns how many more Machines these steps destroy than they make. */
 export function countLostMachines(steps: readonly ProjectedStep[]): number {
   const made = steps.filter(({ kind }) => stepKinds[kind].onMachine === 'provision');

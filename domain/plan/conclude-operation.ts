@@ -41,7 +41,6 @@ export function concludeOperation(state: ClusterState, id: string, plan: StepPla
   const stillRunning = runningStepsOf(state, operation).length > 0;
   const end = (result: OperationPhase, before = state): ClusterState =>
     withOperation(before, { ...operation, phase: result, endedAt: now });
-  const undo = (): ClusterState => ({ ...withOperation(state, { ...operation, phase: 'Undoing' }), phase: 'Deleting' });
   const { phase, scope } = operation;
   const onFailure = onFailureOf(operation);
   if (phase === 'Blocked' && !stillRunning) {
@@ -49,9 +48,9 @@ export function concludeOperation(state: ClusterState, id: string, plan: StepPla
     // for ever.
     if (state.steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Blocked')) return state;
     if (onFailure === 'block') return state;
-    return onFailure === 'undo' ? undo() : { ...end('Failed'), phase: 'Failed' };
+    return onFailure === 'undo' ? withOperation(state, { ...operation, phase: 'Undoing' }) : { ...end('Failed'), phase: 'Failed' };
   }
-  if (phase === 'Cancelling' && !stillRunning) return onFailure === 'undo' ? undo() : end('Cancelled');
+  if (phase === 'Cancelling' && !stillRunning) return end('Cancelled');
   if (plan.action === 'stuck') return blockOperation(state, id, stuckEvidence(state, plan));
   if (plan.action !== 'finished') return state;
   if (phase === 'Undoing') return end('Undone');

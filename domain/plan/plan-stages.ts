@@ -28,7 +28,10 @@ const stages: Readonly<Record<StageName, Stage>> = {
   'host patches': planPatch,
   certificates: planRenewal,
   defragmentation: planDefragmentation,
-  deletion: (state) => planEnd(state, 'DeleteCluster', 'deletion of the cluster was requested'),
+  deletion: (state) =>
+    state.phase === 'Deleting'
+      ? planEnd(state, 'DeleteCluster', 'deletion of the cluster was requested')
+      : planEnd(state, 'PrepareUndo', 'the create has failed, and --on-failure=undo deletes what it has made'),
   release: (state) => planEnd(state, 'ReleaseCluster', 'the release of the cluster was requested'),
 };
 

@@ -4,6 +4,7 @@ import { templateHash } from '../rollout/machine-template.ts';
 import type { FieldOverride } from '../state/cluster-state.ts';
 import { type Machine, joinedControlPlanes } from '../state/machine.ts';
 import type { Recovery } from '../state/recovery.ts';
+import { keepProtection } from '../loss/keep-protection.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { isReachedAtMachine } from '../../api/own-endpoint.ts';
 import { seedOf } from '../../api/rotate-keys.ts';
@@ -31,12 +32,11 @@ export function atVersions(desired: DesiredCluster, version: string): DesiredClu
   return { ...desired, controlPlane: { ...desired.controlPlane, version }, machineDeployments };
 }
 
-/** Returns the specification of a cluster that is recovered under its own name. It keeps its endpoint, runtime and rotated keys. */
-export function restoredSpecification(
-  { endpoint, rotateKeys, runtime, controlPlane: { secretsKey = 0 } }: DesiredCluster,
-  backup: Restorable,
-): DesiredCluster {
-  const { endpoint: _former, controlPlane, ...rest } = atVersions(backup.desired, backup.kubernetesVersion);
+/** Returns the specification of a cluster that is recovered under its own name. It keeps its endpoint, runtime, rotated keys and protection. */
+export function restoredSpecification(current: DesiredCluster, backup: Restorable): DesiredCluster {
+  const { endpoint, rotateKeys, runtime } = current;
+  const { secretsKey = 0 } = current.controlPlane;
+  const { endpoint: _former, controlPlane, ...rest } = atVersions(keepProtection(backup.desired, current), backup.kubernetesVersion);
   const hasNewSeed = controlPlane.secretsKey !== undefined && seedOf(secretsKey) > seedOf(controlPlane.secretsKey);
   const desired = {
     ...rest,

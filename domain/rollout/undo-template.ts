@@ -1,4 +1,5 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { keepProtection } from '../loss/keep-protection.ts';
 import type { Owner } from '../state/owner.ts';
 
 /** Fields that are not part of an owner's template. An undo leaves them as they are. */
@@ -16,7 +17,7 @@ export function withEarlierTemplate(
   earlier: DesiredCluster,
   owner: Owner | undefined,
 ): DesiredCluster | undefined {
-  if (owner === undefined) return earlier;
+  if (owner === undefined) return keepProtection(earlier, current);
   if (owner.role === 'control-plane') {
     if (earlier.controlPlane.name !== owner.name) return undefined;
     return { ...current, controlPlane: keeping(earlier.controlPlane, current.controlPlane, ofControlPlane) };

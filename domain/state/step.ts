@@ -47,6 +47,7 @@ export type StepKind =
   | 'RestoreControlPlane'
   | 'RemoveFormerData'
   | 'ReleaseCluster'
+  | 'PrepareUndo'
   | 'DeleteCluster';
 
 /** Timing and result of one phase of a step, for example "kubeadm init" or "Node ready". */

@@ -1,4 +1,6 @@
 import { defineStep, noInput } from './define-step.ts';
+import { isProtected } from '../../api/annotations.ts';
+import { explainProtection } from '../loss/decide-deletion.ts';
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { withHealth } from '../state/forget-health.ts';
@@ -55,6 +57,37 @@ export const defragmentEtcdStep = defineStep({
   record: { done: recordDefragmentation },
   isObsolete: () => false,
 });
+
+type UndoResult = { /** Why the cluster must stay. */ readonly kept?: string };
+
+export const prepareUndoStep = defineStep({
+  id: 'prepare-undo',
+  workflow: 'prepareUndo',
+  shown: { mark: '+', plan: 'look for data, and take a last backup', progress: 'last backup', history: 'back up' },
+  onMachine: 'nothing',
+  disturbs: 'nothing',
+  // The deletion follows at once.
+  destroys: 'cluster',
+  skippable: [],
+  inPlan: 'unlisted',
+  takes: { minutes: 1 },
+  sees: 'control planes',
+  input: noInput,
+  record: { done: recordPreparedUndo },
+  isObsolete: () => false,
+});
+
+/** Begins the deletion, or leaves the create Blocked as without --on-failure. */
+function recordPreparedUndo(state: ClusterState, step: Step, { kept }: UndoResult): ClusterState {
+  const operation = state.operations.find(({ id, phase }) => id === step.operation && phase === 'Undoing');
+  if (operation === undefined) return state;
+  const reason = kept ?? (isProtected(state.desired.metadata) ? explainProtection(state) : undefined);
+  if (reason === undefined) return { ...state, phase: 'Deleting' };
+  const evidence = operation.evidence && { ...operation.evidence, message: `${operation.evidence.message}\nIt is not undone: ${reason}` };
+  // A later undo of this cluster has to look again.
+  const steps = state.steps.filter(({ id }) => id !== step.id);
+  return withOperation({ ...state, steps }, { ...operation, phase: 'Blocked', onFailure: 'block', ...defined({ evidence }) });
+}
 
 export const deleteClusterStep = defineStep({
   id: 'delete',

@@ -8,6 +8,7 @@ import { restoreControlPlaneStep, stopControlPlaneStep, takeBackupStep, removeFo
 import {
   defragmentEtcdStep,
   deleteClusterStep,
+  prepareUndoStep,
   ensureInfrastructureStep,
   releaseClusterStep,
   renewCertificatesStep,
@@ -77,6 +78,7 @@ const definitions = {
   EnsureInfrastructure: ensureInfrastructureStep,
   RenewCertificates: renewCertificatesStep,
   DefragmentEtcd: defragmentEtcdStep,
+  PrepareUndo: prepareUndoStep,
   DeleteCluster: deleteClusterStep,
   ReleaseCluster: releaseClusterStep,
   TakeBackup: takeBackupStep,

@@ -46,8 +46,8 @@ test('SSH hosts become a cluster by a worker without Docker, and are free again 
     const create = ['create', 'cluster', cluster, '--infrastructure', 'ssh'];
     await installation.succeed([...create, '--worker-machine-count', String(workers)]);
     const withoutWorkers = await installation.run(create);
-    expect([withoutWorkers.code, withoutWorkers.stderr.includes('already exists and may lose Machines')]).toEqual(
-      workers > 0 ? [2, true] : [0, false],
+    expect([withoutWorkers.code, withoutWorkers.stderr.includes('already exists, and differs')]).toEqual(
+      workers > 0 ? [12, true] : [0, false],
     );
     const kubectl = await kubectlFor(installation, cluster);
     const nodes = await getNodes(kubectl);

@@ -230,5 +230,5 @@ test('a protected cluster is not deleted, also with --yes', async () => {
   await slipway('annotate', `cluster/${cluster}`, 'slipway.dev/deletion-protection=true');
   expect((await installed().run(['delete', 'cluster', cluster, '--yes'])).stderr).toContain('is protected from deletion');
   await slipway('annotate', `cluster/${cluster}`, 'slipway.dev/deletion-protection-');
-  await slipway('delete', 'cluster', cluster, '--yes');
+  await slipway('delete', 'cluster', cluster, '--yes', '--allow-data-loss');
 });

@@ -95,10 +95,10 @@ test('with --on-failure block, a failed create waits with its error, and another
   await expectNothingLeft(cluster, uid);
 });
 
-test('with --on-failure undo, the default without a terminal, a failed create gives the reason and leaves only its journal', async () => {
+test('with --on-failure undo, a failed create gives the reason and leaves only its journal', async () => {
   const installation = installed();
   const cluster = installation.clusterName('und');
-  const apply = installation.start(['apply', '--yes', '-f', await writeGated(cluster, gateCommands.fails)]);
+  const apply = installation.start(['apply', '--yes', '-f', await writeGated(cluster, gateCommands.fails), '--on-failure', 'undo']);
   const uid = await untilClusterKnown(cluster);
   const { code, stderr } = await apply.ended;
   expect(code).toBe(31);
@@ -180,17 +180,5 @@ test('cancelling a create stops its steps but not a running kubeadm, and another
   const { uid } = await expectSound(installation, cluster);
   expect(await countUnitStarts(machine, 'slipway-kubeadm-init')).toBe(1);
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
-  await expectNothingLeft(cluster, uid);
-});
-
-test('cancelling a create with on-failure undo removes what it has created', async () => {
-  const installation = installed();
-  const cluster = installation.clusterName('cnu');
-  const apply = installation.start(['apply', '--yes', '-f', await writeGated(cluster, gateCommands.waits), '--on-failure', 'undo']);
-  const uid = await untilClusterKnown(cluster);
-  await untilKubeadmRuns(await untilMachine(cluster));
-  const cancel = await installation.run(['cancel', `${cluster}-create-1`]);
-  expect([cancel.code, cancel.stderr]).toEqual([0, expect.stringContaining('nothing of it is left')]);
-  expect((await apply.ended).code).toBe(32);
   await expectNothingLeft(cluster, uid);
 });

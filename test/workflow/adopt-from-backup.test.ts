@@ -44,7 +44,7 @@ test('an adoption keeps later writes and newer Machines, and a delete in the old
   await before.withWorkers(async () => {
     const start = { workflowId: clusterWorkflowId(name), taskQueue: controlTaskQueue, args: [{ name, state }] };
     await env().client.workflow.start(workflowTypes.cluster, start);
-    await send(name, 'delete', {});
+    await send(name, 'delete', { prepared: [] });
     await handleOf(name).result();
     await expect(ask('deleteBackup', { cluster: name, id })).rejects.toMatchObject(failure('another installation'));
     const held = await after.read(identity.uid);

@@ -16,7 +16,7 @@ const { env, ask, handleOf, send, until, untilEnded, startSimulation } = useClus
 const adopt = (name: string) => ask('adoptCluster', { name, actor: 'tester' });
 const namesOf = ({ machines }: { readonly machines: readonly { readonly name: string }[] }) => machines.map(({ name }) => name).toSorted();
 const waitsOf = (state: ClusterState) => findWaits({ state }, Date.now()).map(({ kind }) => kind);
-const remove = (name: string) => send(name, 'delete', {}).then(() => handleOf(name).result());
+const remove = (name: string) => send(name, 'delete', { prepared: [] }).then(() => handleOf(name).result());
 
 /** Replaces a cluster's workflow by one with an earlier state, as an older copy of Temporal's database has it. */
 async function putWorkflowBack(state: ClusterState): Promise<void> {

@@ -185,7 +185,7 @@ test("Temporal runs the manifest's backup schedule, which can be changed and rem
     name: 'command',
     note: expect.stringContaining('set by tester'),
   });
-  await send('timed', 'delete', {});
+  await send('timed', 'delete', { prepared: [] });
   await handleOf('timed').result();
   await expect(scheduleOf('timed').describe()).rejects.toMatchObject({ name: 'ScheduleNotFoundError' });
   expect((await list('timed')).backups).toHaveLength(3);

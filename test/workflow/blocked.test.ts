@@ -69,7 +69,7 @@ describe.each(everyPassToo)('a permanent failure of a step (continue-as-new afte
     const name = `given-up${suffix}`;
     await apply(desiredCluster(name, 1, 1), { continueAsNewEveryPass });
     await until(name, isBlocked);
-    await send(name, 'delete', {});
+    await send(name, 'delete', { prepared: [] });
     expect(await handleOf(name).result()).toEqual({ outcome: 'deleted' });
   });
 
@@ -80,7 +80,7 @@ describe.each(everyPassToo)('a permanent failure of a step (continue-as-new afte
     const initNodeRegistration = { kubeletExtraArgs: { 'cloud-provider': 'external' }, ignorePreflightErrors: [] };
     await apply({ ...plain, controlPlane: { ...plain.controlPlane, initNodeRegistration } }, { continueAsNewEveryPass });
     await untilEnded(plain.name);
-    await send(plain.name, 'delete', {});
+    await send(plain.name, 'delete', { prepared: [] });
     expect(await handleOf(plain.name).result()).toEqual({ outcome: 'deleted' });
     const deletes = world.calls.map(({ activity }) => activity).filter((name) => name.startsWith('delete'));
     expect(deletes.slice(0, 2)).toEqual(['deleteLoadBalancers', 'deleteInfrastructure']);

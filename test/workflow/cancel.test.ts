@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { countCalls, desiredCluster, operationOf, refusedAs } from './cluster-fixture.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startWorld, apply, send, untilEnded, handleOf } = useClusters();
+const { startWorld, apply, send, untilEnded } = useClusters();
 const cancel = (name: string, operationId: string) => send(name, 'cancel', { operationId });
 
 describe.each([false, true])('cancelling a create (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
@@ -23,14 +23,15 @@ describe.each([false, true])('cancelling a create (continue-as-new after every r
     expect(operationOf(await untilEnded(name)).phase).toBe('Succeeded');
   });
 
-  test('cancelling a create with on-failure undo removes what the create has made', async () => {
+  test('cancelling a create with on-failure undo keeps what the create has made', async () => {
     await using world = await startWorld();
     world.hanging.add('waitForSsh');
     const name = `taken-back${suffix}`;
     const { operationId } = await apply(desiredCluster(name, 1, 0), { onFailure: 'undo', continueAsNewEveryPass });
     await expect.poll(() => countCalls(world, 'waitForSsh')).toBe(1);
     await cancel(name, operationId);
-    expect(await handleOf(name).result()).toEqual({ outcome: 'undone' });
+    expect(operationOf(await untilEnded(name, operationId)).phase).toBe('Cancelled');
+    expect(countCalls(world, 'deleteInfrastructure')).toBe(0);
   });
 });
 
@@ -42,7 +43,7 @@ describe('cancel is refused', () => {
     await untilEnded('sure');
     await expect(cancel('sure', operationId)).rejects.toMatchObject(refusedAs('Conflict', 'Succeeded'));
     world.hanging.add('deleteInfrastructure');
-    const removal = await send('sure', 'delete', {});
+    const removal = await send('sure', 'delete', { prepared: [] });
     await expect(cancel('sure', removal.operationId)).rejects.toMatchObject(refusedAs('Conflict', 'deleting the cluster'));
   });
 });

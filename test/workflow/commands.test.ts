@@ -59,7 +59,7 @@ describe('a cluster workflow that has accepted no command', () => {
       args: [{ name: 'nobody' }],
     });
     await expect(handle.query(clusterQuery)).rejects.toThrow('cluster nobody does not exist');
-    await expect(send('nobody', 'delete', {})).rejects.toMatchObject(refusedAs('NotFound'));
+    await expect(send('nobody', 'delete', { prepared: [] })).rejects.toMatchObject(refusedAs('NotFound'));
     expect(await handle.result()).toEqual({ outcome: 'refused' });
   });
 });

@@ -1,14 +1,16 @@
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ALLOW_DATA_LOSS_ANNOTATION, HOOK_PREFIXES, UPGRADE_ANNOTATION } from '../../api/annotations.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { mapOwners } from '../../domain/state/owner.ts';
 import { localVolume } from '../volumes.ts';
-import { isBlocked, namesOf, operationOf, poolOf } from './cluster-fixture.ts';
+import { isBlocked, namesOf, operationOf, poolOf, sendApply } from './cluster-fixture.ts';
 import { annotatePools, waitsFor } from './data-fixture.ts';
 import { applyObjects, simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { ask, startSimulation, send, until, untilEnded } = useClusters();
+const { env, ask, handleOf, startSimulation, send, until, untilEnded } = useClusters();
 
 /** Creates a cluster whose first worker holds the data of the claim shop/db. */
 async function createWithData(world: SimulatedWorld, desired: DesiredCluster) {
@@ -149,4 +151,46 @@ test('a check that does not pass in time blocks a scale-down, which then removes
   const request = { desired: { ...simulatedDesired('checked', 1, 0), checks: misspelt } };
   const { warnings } = await ask('planCluster', { cluster: 'checked', command: 'apply', request });
   expect(warnings).toContainEqual(expect.stringContaining('ClusterCheck disks selects no Disk'));
+});
+
+const refusedFor = (text: string) => ({ cause: { type: 'Conflict', message: expect.stringContaining(text) } });
+
+test('a delete stops at data that nobody has given up and at a failed backup, and leaves the cluster as it was', async () => {
+  await using world = await startSimulation();
+  const { uid } = await createWithData(world, simulatedDesired('dear', 1, 1));
+  const request = { cluster: { name: 'dear', uid }, actor: 'tester' };
+  await expect(ask('requestDeletion', request)).rejects.toMatchObject(refusedFor('claim shop/db'));
+  await writeFile(join(world.folder, 'backups', 'dear'), 'no folder');
+  await expect(ask('requestDeletion', { ...request, mayLose: ['shop/db'] })).rejects.toMatchObject(refusedFor('last backup'));
+  expect(await until('dear', () => true)).toMatchObject({ phase: 'Provisioned', operationCount: 1 });
+
+  await rm(join(world.folder, 'backups', 'dear'));
+  const { backup } = await ask('requestDeletion', { ...request, mayLose: ['shop/db'] });
+  expect(await handleOf('dear').result()).toEqual({ outcome: 'deleted' });
+  expect(await ask('listBackups', { cluster: 'dear' })).toMatchObject({ backups: [{ id: backup }] });
+});
+
+test('--on-failure=undo keeps a failed cluster while it has data, and otherwise deletes it after a last backup', async () => {
+  await using world = await startSimulation();
+  const { desired, placement } = await ask('admitCluster', { desired: simulatedDesired('unlucky', 1, 1) });
+  const { uid } = placement;
+  const create = () => sendApply(env(), { desired, placement, onFailure: 'undo' });
+  await sendApply(env(), { desired, placement, onFailure: 'block' });
+  // The simulator takes faults only for a cluster that it knows. The worker joins after the control plane.
+  await until('unlucky', ({ allocation }) => allocation !== undefined);
+  await world.fail(uid, 'kubeadm/discovery', 'no route');
+  const [holder = ''] = namesOf(await until('unlucky', isBlocked), 'control-plane');
+  await applyObjects(world, uid, ...localVolume('db', holder));
+  await create();
+  const kept = await until(
+    'unlucky',
+    (state) => isBlocked(state) && state.operationCount === 2 && operationOf(state).onFailure === 'block',
+  );
+  expect(operationOf(kept).evidence?.message).toMatch(/It is not undone: .*claim shop\/db/);
+
+  const [volume] = localVolume('db', holder);
+  await applyObjects(world, uid, { ...volume, status: { phase: 'Released' } });
+  await create();
+  expect(await handleOf('unlucky').result()).toEqual({ outcome: 'undone' });
+  expect((await ask('listBackups', { cluster: 'unlucky' })).backups).toHaveLength(1);
 });

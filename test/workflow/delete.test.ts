@@ -5,7 +5,7 @@ import { kubeadmFailure } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
 const { startWorld, startWithCluster, apply, send, until, handleOf } = useClusters();
-const remove = (name: string) => send(name, 'delete', {});
+const remove = (name: string) => send(name, 'delete', { prepared: [] });
 
 describe.each(everyPassToo)('deleting a cluster (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';

@@ -18,7 +18,7 @@ test("terminating a step's workflow in Temporal's Web UI blocks its operation ev
   await env().client.workflow.getHandle(`cluster/cut/machine/${machine?.name}/init`).terminate();
   const blocked = await until('cut', isBlocked);
   expect(currentOperation(blocked)?.evidence).toMatchObject({ error: 'StepTerminatedError' });
-  await send('cut', 'delete', {});
+  await send('cut', 'delete', { prepared: [] });
   expect(await handleOf('cut').result()).toEqual({ outcome: 'deleted' });
 });
 
@@ -32,7 +32,7 @@ test("a step's workflow left over from a lost cluster workflow is cancelled befo
     taskQueue: controlTaskQueue,
     args: [{ stepId, generation: 99, identity, host: 'local', desired, machines: [] }],
   });
-  await send('left', 'delete', {});
+  await send('left', 'delete', { prepared: [] });
   expect(await earlier.result()).toMatchObject({ outcome: { kind: 'cancelled' } });
   world.hanging.clear();
   expect(await handleOf('left').result()).toEqual({ outcome: 'deleted' });
@@ -77,7 +77,7 @@ test("a delete that interrupts a create's allocation of addresses is not blocked
   world.hanging.add('allocateCluster');
   await apply(desiredCluster('early', 1, 0));
   await until('early', () => countCalls(world, 'allocateCluster') === 1);
-  await send('early', 'delete', {});
+  await send('early', 'delete', { prepared: [] });
   world.failing.set('claimPlaces', () => ApplicationFailure.nonRetryable('no port is free', 'AllocationError'));
   world.hanging.clear();
   expect(await handleOf('early').result()).toEqual({ outcome: 'deleted' });

@@ -26,7 +26,7 @@ test('the real workflows and activities create and delete a simulated cluster of
   );
   expect(held.workloads.applied.some((applied) => applied.startsWith('DaemonSet/'))).toBe(true);
 
-  await send('sim-ha', 'delete', {});
+  await send('sim-ha', 'delete', { prepared: [] });
   expect(await handleOf('sim-ha').result()).toEqual({ outcome: 'deleted' });
   await expect(world.read(state.identity.uid)).rejects.toThrow('has been deleted');
 });

@@ -49,7 +49,7 @@ test('periodic health checks find a lost Machine and a lost etcd quorum in an id
       .filter((kind) => kind.startsWith('MachineLost'))
       .toSorted(),
   ).toEqual([`MachineLost ${first}`, `MachineLost ${second}`].toSorted());
-  await send(name, 'delete', {});
+  await send(name, 'delete', { prepared: [] });
 });
 
 /**

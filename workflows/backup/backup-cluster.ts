@@ -81,7 +81,7 @@ async function backUp(input: BackupInput, forRecovery?: RecoveryBackupInput['of'
   const source = await phase('look at the cluster', (summary) =>
     proxyActivities<Requests>({ ...quick, taskQueue: controlTaskQueue, summary }).findBackupSource({
       cluster: input.cluster,
-      ...defined({ uid: input.uid }),
+      ...defined({ uid: input.uid, isLast: input.isLast }),
     }),
   );
   const { identity: cluster, machines, leaving, lost, files, recoveredAt } = source;

@@ -76,6 +76,6 @@ export class ClusterInbox {
 }
 
 /** Returns the error that refuses an update or a recovery. The CLI derives its exit code from the type. */
-export function refusal(type: RefusalType, reasons: readonly string[]): ApplicationFailure {
-  return ApplicationFailure.create({ type, message: reasons.join('\n'), nonRetryable: true });
+export function refusal(type: RefusalType, reasons: readonly string[], next?: readonly string[]): ApplicationFailure {
+  return ApplicationFailure.create({ type, message: reasons.join('\n'), nonRetryable: true, ...(next && { details: [{ next }] }) });
 }

@@ -29,6 +29,8 @@ export type BackupInput = {
    * good backups.
    */
   readonly withoutMajority?: 'also';
+  /** True if the cluster is about to be deleted. */
+  readonly isLast?: true;
 };
 
 /** `survivor`: a backup for the recovery to restore, taken only if etcd has no majority. `present`: the state that it replaces. `paused`: the state after the control planes have stopped; they start again if it fails. */

@@ -36,7 +36,12 @@ export async function answerReader({ type, input }: Read): Promise<unknown> {
 const withOwnAddresses = {
   async observeCluster(request: Parameters<typeof requests.observeCluster>[0]) {
     const { cluster, addons } = await findCluster(request.cluster.identity.name);
-    return requests.observeCluster({ cluster, data: request.data === true, ...(request.addons && { addons }) });
+    return requests.observeCluster({
+      cluster,
+      data: request.data === true,
+      volumes: request.volumes === true,
+      ...(request.addons && { addons }),
+    });
   },
   async readSoftware(request: Parameters<typeof requests.readSoftware>[0]) {
     const { cluster, machines } = await findCluster(request.cluster.identity.name);

@@ -1,8 +1,11 @@
 import { isCancellation } from '@temporalio/workflow';
 import { usesCloudProvider } from '../../api/cloud-controller.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
+import { automatic } from '../../domain/state/operation.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
+import { toEvidence } from '../details/evidence.ts';
+import { prepareDeletion } from '../requests/request-deletion.ts';
 import type { RunOf } from './perform-step.ts';
 import { clusterScope } from './step-context.ts';
 import { runStep } from './step-run.ts';
@@ -21,6 +24,21 @@ export async function deleteCluster(input: StepInput<'DeleteCluster'>): Promise<
     await phase('tombstone', ({ records }) => records.markClusterDeleted(input.identity));
     await phase('machines, network and volumes', ({ remote }) => remote.deleteInfrastructure({ cluster: input.identity }));
     await phase('secrets', ({ records }) => records.deleteClusterSecrets(input.identity));
+  });
+}
+
+/** Gives the undo of a create the safety nets of a delete. Nobody is there to give anything up, so any doubt keeps the cluster. */
+export async function prepareUndo(input: StepInput<'PrepareUndo'>): Promise<StepReport> {
+  return runStep(input, async (run) => {
+    if (joinedControlPlanes(input.machines).length === 0) return {};
+    try {
+      const { backup, left } = await run.phase('backup', () => prepareDeletion(input.identity, { actor: automatic }), 'none');
+      run.warn(left);
+      return backup === undefined ? {} : { did: `took the last backup ${backup}` };
+    } catch (error) {
+      if (isCancellation(error)) throw error;
+      return { kept: toEvidence(error, 'last backup').message };
+    }
   });
 }
 

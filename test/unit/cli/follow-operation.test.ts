@@ -143,10 +143,9 @@ describe("the CLI's result after following an operation", () => {
     expect(conclude).toThrow('demo-create-1 was superseded: cluster demo is being deleted by demo-delete-2');
   });
 
-  it('the CLI distinguishes creates that were superseded by a delete, undone after a failure, undone by a person, or refused', () => {
+  it('the CLI distinguishes creates that were superseded by a delete, undone after a failure, or refused', () => {
     expect(closed('deleted', progressOf({}))).toThrow(OperationCancelledError);
     expect(closed('undone', progressOf({ phase: 'Undoing', evidence }))).toThrow(OperationFailedError);
-    expect(closed('undone', progressOf({ phase: 'Undoing' }))).toThrow(OperationCancelledError);
     expect(closed('refused')).toThrow(OperationFailedError);
   });
 });

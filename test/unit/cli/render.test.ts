@@ -5,7 +5,6 @@ import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';
 import { ConflictError } from '../../../client/errors.ts';
 import { renderStatus } from '../../../cli/commands/status.ts';
-import { renderDeletion } from '../../../cli/render/deletion.ts';
 import { renderError } from '../../../cli/render/error.ts';
 import { renderClusters, renderMachines, renderOperations } from '../../../cli/render/listings.ts';
 import { renderMachine } from '../../../cli/render/machine.ts';
@@ -135,13 +134,4 @@ describe('the output of slipway status', () => {
     );
     await expect(text).toMatchFileSnapshot(golden('status'));
   });
-});
-
-it('the question before a delete names the claims and the age of the newest backup, or says what could not be read', () => {
-  const data = { known: true, value: [{ nodes: ['w-1'], claims: ['shop/db'] }], at: 0 } as const;
-  expect(renderDeletion({ data, backups: { newest: { id: 'b-1', createdAt: at(0) } }, now: at(7200) })).toMatch(
-    /claim shop\/db.*\n.*b-1, is 120m old/,
-  );
-  const unread = renderDeletion({ data: { known: false, reason: 'no answer', at: 0 }, backups: {}, now: 0 });
-  expect(unread).toBe('Its volumes could not be read: no answer\nIt has no backup.');
 });

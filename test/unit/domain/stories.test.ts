@@ -86,7 +86,13 @@ const stories: Readonly<Record<string, readonly [Parameters<typeof acceptedClust
   ],
   undone: [
     { controlPlanes: 1, workers: 1, onFailure: 'undo' },
-    [done(/EnsureInfrastructure/), blocked(/ProvisionMachine cp-1/), done(/ProvisionMachine w-1/), done(/DeleteCluster/)],
+    [
+      done(/EnsureInfrastructure/),
+      blocked(/ProvisionMachine cp-1/),
+      done(/ProvisionMachine w-1/),
+      done(/PrepareUndo/),
+      done(/DeleteCluster/),
+    ],
   ],
   'deleted-while-created': [
     { controlPlanes: 1, workers: 1 },

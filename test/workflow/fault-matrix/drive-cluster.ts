@@ -188,11 +188,17 @@ export function driveCluster(life: Life): {
     },
     delete: async () => {
       await writing?.stop();
-      await operation(size, () => command('delete', {}));
+      await operation(size, () => command('delete', { prepared: [] }));
       await handle.result();
     },
   };
-  return { driven, operations, stop: async () => void (await writing?.stop()) };
+  return {
+    driven,
+    operations,
+    stop: async () => {
+      await writing?.stop();
+    },
+  };
 }
 
 /** True if the cluster has no Machines or is being deleted, so there is no quorum to check. */

@@ -48,7 +48,7 @@ test("a cluster that takes a deleted one's place from its backup has that one's 
   const { backup } = await ask(workflowTypes.backup, { cluster: 'old', origin: 'manual', actor: 'tester' });
   const newcomer = await issue(old);
   await revoke(old, leaver.id);
-  await untilEnded('old', (await send('old', 'delete', {})).operationId);
+  await untilEnded('old', (await send('old', 'delete', { prepared: [] })).operationId);
   const { checked } = await ask('checkSource', { name: 'new', from: 'old', id: backup.id });
   const { operationId } = await ask(workflowTypes.recoverOnto, { name: 'new', checked, allowClone: false, changes: [], actor: 'tester' });
   expect(await granted(world, await untilEnded('new', operationId))).toEqual([newcomer.id]);

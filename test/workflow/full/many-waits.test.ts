@@ -18,7 +18,7 @@ test('activities that wait for Nodes never take all slots of the Temporal worker
   await apply(desiredCluster('late', 1, 0));
   await expect.poll(() => countCalls(world, 'installNetworkAddon')).toBe(2);
   for (const name of ['crowded', 'late']) {
-    await send(name, 'delete', {});
+    await send(name, 'delete', { prepared: [] });
   }
   for (const name of ['crowded', 'late']) await handleOf(name).result();
 });
@@ -29,6 +29,6 @@ test('a worker whose Node is late counts as joined, so that it is switched on ag
   await apply(desiredCluster('dark', 1, 1));
   const state = await until('dark', ({ machines }) => machines.some(({ role, phase }) => role === 'worker' && phase === 'Joined'));
   expect(state.steps.find(({ kind }) => kind === 'JoinWorker')?.state).toBe('Running');
-  await send('dark', 'delete', {});
+  await send('dark', 'delete', { prepared: [] });
   await handleOf('dark').result();
 });

@@ -98,7 +98,7 @@ test('Temporal has the patch schedule that the cluster has stored, also one of a
   await expect.poll(() => hasSchedule(name)).toBe(false);
   await send(name, 'schedulePatches', { schedule: { cron: '0 3 29 2 *' } });
   await expect.poll(() => hasSchedule(name)).toBe(true);
-  await send(name, 'delete', {});
+  await send(name, 'delete', { prepared: [] });
   await handleOf(name).result();
   expect(await hasSchedule(name)).toBe(false);
 });

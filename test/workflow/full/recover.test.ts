@@ -122,7 +122,7 @@ test('a cluster that Temporal and the store have lost is recovered from its back
     expect(await records.findByName('sim-lost')).toMatchObject({ identity: { uid }, desired: state.desired });
     expect((await records.listRevisions(uid)).map(({ revision }) => revision)).toEqual([1, 2]);
     await ask(workflowTypes.backup, { cluster: 'sim-lost', origin: 'manual', actor: 'tester' });
-    await send('sim-lost', 'delete', {});
+    await send('sim-lost', 'delete', { prepared: [] });
     await handleOf('sim-lost').result();
     await expect(ask(workflowTypes.recoverLost, input)).rejects.toMatchObject({ cause: { cause: { type: 'ClusterDeletedError' } } });
   });
@@ -251,7 +251,7 @@ test("a cluster restored from a backup keeps the original's certificate authorit
 
     const keys = await exportKeys();
     for (const name of ['sim-copy', 'sim-old']) {
-      await send(name, 'delete', {});
+      await send(name, 'delete', { prepared: [] });
       await handleOf(name).result();
     }
     return { uid, id, keys, pki, installation: state.identity.installation, files: state.desired.controlPlane.bootstrap.files };

@@ -12,6 +12,9 @@ const fleet: Opening = { fleet: 'approval', pools: [{ name: 'a', replicas: 1, te
 /** Stories that once ended wrong, cut down to the events that matter. */
 test.concurrent.for<readonly [string, Opening, ...Line[]]>([
   ['a renamed pool keeps its workers until new ones serve', {}, ['joins fail'], ['rename a pool']],
+  ['a retained volume outlasts a rollout', {}, ['a volume outlives its claim', 1], ['change a pool']],
+  ['a volume outlasts a careless delete', {}, ['a volume is bound', 1]],
+  ['the protection outlasts an apply and an undo', {}, ['protect the cluster'], ['change a pool'], ['undo all']],
   ['a renamed pool waits for the window', { isWindowClosed: true }, ['rename a pool']],
   ['a pool shrinks only as another grows', {}, ['add a pool'], ['swap the sizes of pools']],
   ['a scale leaves a cancelled rollout', {}, ['pause'], ['change a pool'], ['cancel'], ['resume'], ['scale']],

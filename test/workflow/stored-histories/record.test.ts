@@ -134,7 +134,7 @@ async function orderHost(world: SimulatedWorld, name: string): Promise<void> {
   await pools.save({ ...poolOf(fileCloud, { env: variables, minMachines: 1 }), name });
   await startPool(env().client.workflow, name);
   await expect.poll(async () => (await pools.list())[0]?.orders[0]?.phase).toBe('ready');
-  await send(name, 'delete', {});
+  await send(name, 'delete', { prepared: [] });
   await handleOf(name).result();
   await untilCleanedUp(inventory, cluster, unlessItHangs());
   await pools.remove(name);
@@ -167,6 +167,6 @@ async function changeHostImage(name: string): Promise<void> {
     world: createFakeWorld({ host: { changeImage, waitForKubelet: async () => ({}) } }),
   });
   await succeed(name, apply(mapOwners(world.created.desired, (owner) => ({ ...owner, hostImage }))));
-  await send(name, 'delete', {});
+  await send(name, 'delete', { prepared: [] });
   await handleOf(name).result();
 }

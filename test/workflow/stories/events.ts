@@ -301,6 +301,12 @@ const ofFleets = {
 /** Wishes that Slipway may lose to a mishap or to a race. */
 const remembered = {
   'protect the cluster': run((name) => `annotate cluster/${name} slipway.dev/deletion-protection=true`),
+  'a volume outlives its claim': onMachine((turn, machine) => {
+    turn.cluster.hasData = true;
+    const [{ spec, ...volume }] = localVolume(`retained-${machine}`, machine);
+    const released = { ...volume, spec: { ...spec, persistentVolumeReclaimPolicy: 'Retain' }, status: { phase: 'Released' } };
+    return simulate(turn, 'apply', { cluster: turn.cluster.simulated.uid, objects: [], stored: [released] });
+  }),
   'change and grow a pool': editPool((pool) => [{ ...pool, template: pool.template + 1, replicas: Math.min(3, pool.replicas + 1) }]),
   'apply with data loss': async ({ story, cluster }) => {
     const { stderr, code } = await story.commit(story.manifest, '--allow-data-loss');

@@ -149,7 +149,9 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
     slipway,
     /** Deletes a cluster, also one that is protected or has moved on, so that it costs the other stories nothing. */
     async remove(name: string): Promise<void> {
-      const remove = async () => (await slipway(['delete', 'cluster', name, '--yes', '--detach'])).code !== exitCodeOf('conflict');
+      const remove = async () =>
+        (await slipway(['delete', 'cluster', name, '--yes', '--detach', '--allow-data-loss', '--skip-backup'])).code !==
+        exitCodeOf('conflict');
       if (!(await remove())) {
         await slipway(['adopt', `cluster/${name}`]);
         await slipway(['annotate', `cluster/${name}`, 'slipway.dev/deletion-protection-']);
@@ -158,7 +160,9 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
       deleted.push(name);
     },
     /** Waits until the mishap is over that keeps commands waiting. */
-    untilUp: async () => void (troubledAt === Infinity && terminals.giveBack(await terminals.take())),
+    async untilUp(): Promise<void> {
+      if (troubledAt === Infinity) terminals.giveBack(await terminals.take());
+    },
     /** Acts on a workflow through Temporal, unless it has ended. */
     async toWorkflow<Result>(id: string, act: (workflow: WorkflowHandle) => Promise<Result>): Promise<Result | void> {
       const seat = await terminals.take();

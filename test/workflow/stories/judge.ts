@@ -2,7 +2,7 @@ import type { ClusterView } from '../../../domain/status/cluster-view.ts';
 import { hasQuorum } from '../../../simulator/rules/members.ts';
 import type { SimulatedCluster, SimulatedMachine } from '../../../simulator/rules/state.ts';
 import type { Manifest } from './manifest.ts';
-import { members, serving, withData, without, type Deed } from './world.ts';
+import { members, serving, without, type Deed } from './world.ts';
 
 type Covers = (machine: Pick<SimulatedMachine, 'role' | 'owner'> & { readonly name?: string }) => boolean;
 
@@ -25,7 +25,6 @@ export class Judge {
   readonly faults: string[] = [];
   /** Machines that have failed, or that a person has named. They may go at any time. */
   readonly #excused = new Set<string>();
-  readonly #givenUp = new Set<string>();
   /** Machines that a recovery has left on the hosts of another template, and has named. */
   readonly #keptHosts = new Set<string>();
   readonly #holds = new Map<string, Hold>();
@@ -45,8 +44,6 @@ export class Judge {
     if (operation === 'takeSnapshot') {
       this.#backedUpVersions = [...this.#backedUpVersions, ...members(before).map(({ version }) => version)];
     }
-    const lost = withData(before).filter((name) => !withData(after).includes(name) && !this.#givenUp.has(name));
-    if (lost.length > 0) this.faults.push(`rule 1: the data on ${lost.join()} is lost without an agreement`);
     if (this.#isRecovering) return;
     if (operation !== 'restartMachine' && hasQuorum(before) && !hasQuorum(after)) {
       this.faults.push(`rule 1: ${operation} has cost the quorum`);
@@ -171,15 +168,11 @@ export class Judge {
     this.#maxUnavailable = Math.max(this.#maxUnavailable, count);
   }
 
-  giveUpData(machine: string): void {
-    this.#givenUp.add(machine);
-  }
-
   keepHost(machine: string): void {
     this.#keptHosts.add(machine);
   }
 
-  /** A recovery stops etcd and brings back an older manifest, so only the data is judged until it is over. */
+  /** A recovery stops etcd and brings back an older manifest, so only `Belongings` judges until it is over. */
   beginRecovery(): void {
     this.#isRecovering = true;
     this.#holds.clear();

@@ -4,6 +4,7 @@ import { runningSteps } from '../../../domain/state/plan-parts.ts';
 import { viewCluster, type ClusterView } from '../../../domain/status/cluster-view.ts';
 import type { SimulatedCluster } from '../../../simulator/rules/state.ts';
 import type { Installation, Part } from './installation.ts';
+import { Belongings } from './belongings.ts';
 import { Judge } from './judge.ts';
 import { checkedObject, type Manifest, plainManifest } from './manifest.ts';
 import { plannedOperations } from '../../../domain/state/operations-of.ts';
@@ -11,6 +12,7 @@ import { isStopped } from '../../../domain/state/operation.ts';
 import { planChangedError } from '../../../domain/plan/agreed-plan.ts';
 import { noSafeStepError } from '../../../domain/holds/blocked.ts';
 import { withData, without } from './world.ts';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 
 /** How long a cluster may lack a workflow. */
@@ -22,6 +24,7 @@ const ownErrors = /Store|RecordConflict|StepTerminated|StepUnderWay|SecretNotFou
 export class StoryCluster {
   readonly name: string;
   readonly judge = new Judge();
+  readonly belongings: Belongings;
   /** What was last asked for. Undefined after a command that returns to an earlier specification. */
   asked: Manifest | undefined;
   /** True if nothing has run or changed between the last two looks. */
@@ -45,7 +48,12 @@ export class StoryCluster {
   constructor(installation: Installation, name: string) {
     this.name = name;
     this.#installation = installation;
-    installation.world.witnesses.set(name, (deed) => this.judge.witness(deed));
+    this.belongings = new Belongings(join(installation.home, 'backups', name));
+    installation.world.witnesses.set(name, (deed) => {
+      this.judge.witness(deed);
+      this.belongings.witness(deed.before, deed.after);
+    });
+    installation.world.mourners.set(name, (last) => this.belongings.witness(last, undefined));
   }
 
   get simulated(): SimulatedCluster {
@@ -81,6 +89,7 @@ export class StoryCluster {
   async look(): Promise<void> {
     const before = this.version;
     this.isAtRest = false;
+    this.belongings.look();
     await this.judge.look(async () => {
       this.#state = (await this.#read()) ?? this.#state;
       // Machines that hold data are upgraded in place.
@@ -117,6 +126,7 @@ export class StoryCluster {
 
   /** An older home lacks the wishes that came after it. What they have done to the cluster must stay. */
   notePutBack(part: Part): void {
+    if (part === 'home') this.belongings.forget();
     if (part !== 'home' || this.#copied === undefined) return;
     this.forget();
     this.judge.protect(without(this.simulated.machines, this.#copied.machines));
@@ -171,8 +181,10 @@ export class StoryCluster {
     const { judge } = this;
     const named = /^(?:delete machine|remediate|breakfix \w+) (\S+)/.exec(command)?.[1];
     if (named !== undefined) judge.excuse(named);
-    if (named !== undefined && command.includes('--allow-data-loss')) judge.giveUpData(named);
-    if (/^apply.*--allow-data-loss/.test(command)) for (const machine of withData(this.simulated)) judge.giveUpData(machine);
+    if (named !== undefined && command.includes('--allow-data-loss')) this.belongings.giveUp(named);
+    if (/^(?:apply|recover|delete cluster).*--allow-data-loss/.test(command))
+      for (const machine of withData(this.simulated)) this.belongings.giveUp(machine);
+    if (command.endsWith('deletion-protection-')) this.belongings.isProtected = false;
     if (/^(?:apply|rollout)/.test(command)) judge.allowCanaries();
     if (command.startsWith('recover')) judge.beginRecovery();
     if (/^recover|^rollout undo|--abort/.test(command)) this.asked = undefined;
@@ -182,6 +194,7 @@ export class StoryCluster {
   /** Tells the judge what the plan of an accepted command has shown. */
   accept(command: string, output: string): void {
     if (/^(?:apply|scale|rollout|recover|host patch|(?:resume|approve) fleet)|--abort/.test(command)) this.judge.protect([]);
+    if (command.endsWith('deletion-protection=true')) this.belongings.isProtected = true;
     const drains = output.match(/^ *[-~] \S+(?: \d+\))? {2}/gm)?.length ?? 0;
     // Such a plan says that it cannot show all steps, and a retry accepts a plan that has changed.
     const isOpenEnded = /(?<!first) waits?: /.test(output) || /--retry|^resume fleet/.test(command);

@@ -266,9 +266,26 @@ export class Story implements Listener {
     if (this.fleet !== undefined && production !== undefined) {
       this.fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), commitId: this.commitId, isAtRest });
     }
-    const [fault] = [...this.clusters, ...this.others].flatMap(({ judge }) => judge.faults).concat(this.fleetJudge.faults, this.faults);
+    const [fault] = [...this.clusters, ...this.others]
+      .flatMap(({ judge, belongings }) => [...belongings.faults, ...judge.faults])
+      .concat(this.fleetJudge.faults, this.faults);
     if (fault !== undefined) throw new Error(fault);
     return isAtRest;
+  }
+
+  /**
+   * Ends the story with a script that deletes the first cluster, and agrees to nothing but `--yes`.
+   * @throws if that loses something, or is refused although nothing would be lost
+   */
+  async deleteCarelessly(): Promise<void> {
+    const [{ name, belongings, hasData }] = this.clusters;
+    const askedAt = Date.now();
+    const { code, stderr } = await this.slipway(`delete cluster ${name} --timeout 5m`);
+    belongings.look();
+    if (belongings.faults[0] !== undefined) throw new Error(belongings.faults[0]);
+    if (code !== 0 && !hasData && !belongings.isProtected && !stderr.includes('is protected') && this.installation.isCalmSince(askedAt)) {
+      throw new Error(`rule 5: a cluster without data is not deleted\n${stderr}`);
+    }
   }
 
   /** Gives Slipway some seconds in which it must not delete the clusters that its store lacks. */
@@ -309,7 +326,9 @@ export class Story implements Listener {
     this.installation.listeners.delete(this);
     for (const { name } of [...this.clusters, ...this.others]) {
       this.installation.world.witnesses.delete(name);
-      await this.installation.remove(name);
+      this.installation.world.mourners.delete(name);
+      if (this.installation.world.find(name) === undefined) this.installation.deleted.push(name);
+      else await this.installation.remove(name);
     }
   }
 }

@@ -58,6 +58,7 @@ async function tellOnce(begun: Story, commands: Iterable<Command>, lastChoice: n
     await fc.asyncModelRun(() => ({ model: {}, real: story }), commands);
     await finish(story, lastChoice);
     await events['apply unchanged']({ story, cluster: story.clusters[0], choice: 0 });
+    await story.deleteCarelessly();
     return true;
   } catch (cause) {
     if (cause instanceof ForgottenError) {
@@ -116,11 +117,11 @@ export function mishapOf(seed: number): readonly Line[] {
  * Returns the property that a random story ends right. Its seed chooses a fifth of the rarer events, because few kinds of events meet each
  * other more often than many.
  */
-export function anyStoryEndsRight(installation: Installation, seed: number) {
-  const [others = []] = fc.sample(fc.shuffledSubarray([...eventNames.others], { minLength: 8, maxLength: 8 }), {
+export async function anyStoryEndsRight(installation: Installation, seed: number) {
+  const [others = []] = await fc.sample(fc.shuffledSubarray([...eventNames.others], { minLength: 8, maxLength: 8 }), {
     seed,
     numRuns: 1,
-    unbiased: true,
+    plugins: [fc.unbiased()],
   });
   const mishap = mishapOf(seed);
   const sleeps = mishap.some(([event]) => event === 'Slipway sleeps');
@@ -132,7 +133,9 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
     ...(isFleet ? eventNames.ofFleets : []),
     ...(hasMirror ? eventNames.ofKubectl : []),
     ...(seed % 4 === 1 ? (['the workflow is terminated', 'protect the cluster', 'a Machine loses power'] as const) : []),
-    ...(isSlow && !isFleet ? (['a volume is bound', 'change and grow a pool', 'apply with data loss', 'pause'] as const) : []),
+    ...(isSlow && !isFleet
+      ? (['a volume is bound', 'a volume outlives its claim', 'change and grow a pool', 'apply with data loss', 'pause'] as const)
+      : []),
     ...(isFleet && seed % 2 === 1 ? (['apply production alone', "the fleet's workflow is terminated"] as const) : []),
   ];
   const command = fc

@@ -14,6 +14,8 @@ export type Deed = { readonly operation: (typeof deeds)[number]; readonly before
 export class World extends Simulator {
   /** By the name of the cluster. */
   readonly witnesses = new Map<string, (deed: Deed) => void>();
+  /** Like `witnesses`, for the deletion of a whole cluster. */
+  readonly mourners = new Map<string, (last: SimulatedCluster) => void>();
   /** What an answer waits for, by cluster UID and operation. */
   readonly #delays = new Map<string, () => Promise<unknown>>();
 
@@ -21,6 +23,12 @@ export class World extends Simulator {
     const { clusters, now } = this.save();
     const found = clusters.find(({ name, uid }) => name === nameOrUid || uid === nameOrUid);
     return found && settle(found, now);
+  }
+
+  override delete(uid: string): readonly string[] {
+    const last = this.find(uid);
+    if (last !== undefined) this.mourners.get(last.name)?.(last);
+    return super.delete(uid);
   }
 
   override call<O extends ClusterOperation>(called: O, request: RequestOf<O>, signal = new AbortController().signal): Promise<Answer> {
@@ -67,10 +75,11 @@ export function members({ machines, etcd }: SimulatedCluster): readonly Simulate
   return machines.filter((machine) => etcd.members.some(({ id }) => id === machine.etcd?.memberId));
 }
 
-/** Returns the names of the Machines with a claimed volume. A story names each claim after its Machine. */
+/** Returns the names of the Machines with a claimed or retained volume. A story names each claim after its Machine. */
 export function withData({ workloads: { stored = [] }, machines }: SimulatedCluster): readonly string[] {
   const claims = stored.filter(({ kind }) => kind === 'PersistentVolumeClaim').map(({ metadata }) => metadata.name);
-  return claims.filter((claim) => machines.some(({ name }) => name === claim));
+  const volumes = stored.filter(({ kind }) => kind === 'PersistentVolume').map(({ metadata }) => metadata.name);
+  return machines.map(({ name }) => name).filter((name) => claims.includes(name) || volumes.includes(`pv-retained-${name}`));
 }
 
 export function without(these: readonly SimulatedMachine[], those: readonly SimulatedMachine[]): readonly SimulatedMachine[] {

@@ -22,7 +22,7 @@ test.each<[BreakfixEnd, string]>([
 test.each<[string, ClusterState, string, string]>([
   ['a Machine that is not in breakfix', waiting, 'w-1', 'NotFound'],
   ['a former control plane', waiting, 'cp-9', 'Conflict'],
-  ['a cluster that is being deleted', accepted(deleteCluster(waiting, { actor }, now)), 'w-9', 'Conflict'],
+  ['a cluster that is being deleted', accepted(deleteCluster(waiting, { actor, prepared: [] }, now)), 'w-9', 'Conflict'],
 ])('"breakfix return" is refused for %s', (_what, state, name, refusal) => {
   expect(breakfix(state, { machine: name, how: 'return', actor }, now)).toMatchObject({ refusal });
 });

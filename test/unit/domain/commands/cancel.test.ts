@@ -16,7 +16,7 @@ test.each<[string, ClusterState, string, object]>([
   ['is refused for an unknown operation', creating, 'demo-scale-9', { refusal: 'NotFound' }],
   ['is refused for an operation that has ended', wholeCluster(), 'demo-create-1', { refusal: 'Conflict' }],
   ['is refused for a create that is being undone', inPhase(creating, 'Undoing'), 'demo-create-1', { refusal: 'Conflict' }],
-  ['is refused for a delete', accepted(deleteCluster(creating, { actor }, now)), 'demo-delete-2', { refusal: 'Conflict' }],
+  ['is refused for a delete', accepted(deleteCluster(creating, { actor, prepared: [] }, now)), 'demo-delete-2', { refusal: 'Conflict' }],
 ])('a cancel %s', (_rule, state, operationId, expected) => {
   expect(cancel(state, { operationId, actor }, now)).toMatchObject(expected);
 });

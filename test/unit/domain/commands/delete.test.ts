@@ -8,7 +8,7 @@ import { accepted, acceptedCluster, now } from '../support/clusters.ts';
 import { actor } from '../support/commands.ts';
 import { inPhase } from '../support/newest-operation.ts';
 
-const deleting = accepted(deleteCluster(wholeCluster(), { actor }, now));
+const deleting = accepted(deleteCluster(wholeCluster(), { actor, prepared: [] }, now));
 
 test.each<[string, ClusterState, string, string]>([
   ['starts on an idle cluster', wholeCluster(), 'started', 'demo-delete-2'],
@@ -18,7 +18,11 @@ test.each<[string, ClusterState, string, string]>([
   ['follows one that has just succeeded', inPhase(deleting, 'Succeeded'), 'attached', 'demo-delete-2'],
   ['follows a create that was undone', inPhase(acceptedCluster(), 'Undone'), 'attached', 'demo-create-1'],
 ])('a delete %s', (_rule, state, result, operationId) => {
-  expect(deleteCluster(state, { actor }, now)).toMatchObject({ answer: { result, operationId } });
+  expect(deleteCluster(state, { actor, prepared: [] }, now)).toMatchObject({ answer: { result, operationId } });
+});
+
+test('a delete that has not looked for data is refused', () => {
+  expect(deleteCluster(wholeCluster(), { actor }, now)).toMatchObject({ refusal: 'Conflict' });
 });
 
 const change = (state: ClusterState, set: Annotations, remove: readonly string[] = []) =>
@@ -26,6 +30,6 @@ const change = (state: ClusterState, set: Annotations, remove: readonly string[]
 
 test('a protected cluster is not deleted until a user removes the annotation', () => {
   const guarded = change(acceptedCluster(), { [DELETION_PROTECTION_ANNOTATION]: 'true' });
-  expect(deleteCluster(guarded, { actor: 'ada' }, now)).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
-  expect(deleteCluster(change(guarded, {}, [DELETION_PROTECTION_ANNOTATION]), { actor: 'ada' }, now).action).toBe('accept');
+  expect(deleteCluster(guarded, { actor: 'ada', prepared: [] }, now)).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
+  expect(deleteCluster(change(guarded, {}, [DELETION_PROTECTION_ANNOTATION]), { actor: 'ada', prepared: [] }, now).action).toBe('accept');
 });

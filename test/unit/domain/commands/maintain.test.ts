@@ -119,7 +119,7 @@ describe('a renewal of certificates', () => {
     expect(resultOf(decide('renewCertificates', renewing, { actor }, now))).toBe('attached');
     expect(stepsToStop(renewing)).toEqual([]);
     expect(stepsToStop(after(renewing, 'cancel', { actor, operationId: 'demo-renew-2' }))).toHaveLength(1);
-    expect(stepsToStop(after(renewing, 'delete', { actor }))).toHaveLength(1);
+    expect(stepsToStop(after(renewing, 'delete', { actor, prepared: [] }))).toHaveLength(1);
   });
 
   test('that is Blocked suggests commands that work', async () => {

@@ -82,7 +82,7 @@ describe('the patch command, which installs OS updates on hosts', () => {
       'Conflict',
       'try again when it has been created',
     ],
-    ['a cluster that is being deleted', after(onHosts(), 'delete', { actor }), {}, 'Conflict', 'being deleted'],
+    ['a cluster that is being deleted', after(onHosts(), 'delete', { actor, prepared: [] }), {}, 'Conflict', 'being deleted'],
     ['an unknown Machine', onHosts(), { machines: ['w-1', 'w-9'] }, 'NotFound', 'no Machine w-9'],
     ['a second patch', patching(), {}, 'Conflict', `${id} is Running`],
     ['a second patch while the first is Blocked', blockedAt('reboot'), {}, 'Conflict', `${id} is Blocked`],
@@ -161,7 +161,7 @@ describe('other operations during an OS patch', () => {
   });
 
   test("deleting a cluster supersedes its OS patch and stops the patch's step", () => {
-    const deleting = after(pass(patching()), 'delete', { actor });
+    const deleting = after(pass(patching()), 'delete', { actor, prepared: [] });
     expect(phaseOf(deleting)).toBe('Superseded');
     expect(stepsToStop(deleting)).toMatchObject([{ kind: 'PatchMachine' }]);
   });

@@ -33,10 +33,10 @@ describe('when an operation changes its phase', () => {
     ['an adoption whose plan is finished', 'Succeeded', { verb: 'adopt', phase: 'Running', plan: finished }, 'Provisioned', true],
     ['a delete whose plan is finished', 'Succeeded', { verb: 'delete', phase: 'Running', plan: finished }, 'Deleting', true],
     ['a create that is Undoing and has no step left', 'Undone', { phase: 'Undoing', plan: finished }, 'Deleting', true],
-    ['a Blocked create with --on-failure=undo', 'Undoing', { phase: 'Blocked', onFailure: 'undo' }, 'Deleting', false],
+    ['a Blocked create with --on-failure=undo', 'Undoing', { phase: 'Blocked', onFailure: 'undo' }, 'Provisioning', false],
     ['a Blocked create with --on-failure=retain', 'Failed', { phase: 'Blocked', onFailure: 'retain' }, 'Failed', true],
     ['a cancelled create whose steps have all ended', 'Cancelled', { phase: 'Cancelling' }, 'Provisioning', true],
-    ['a cancelled create with --on-failure=undo', 'Undoing', { phase: 'Cancelling', onFailure: 'undo' }, 'Deleting', false],
+    ['a cancelled create with --on-failure=undo', 'Cancelled', { phase: 'Cancelling', onFailure: 'undo' }, 'Provisioning', true],
     [
       'a cancelled adoption, even with --on-failure=undo,',
       'Cancelled',
@@ -96,7 +96,7 @@ test.each([
   ['StepUnderWayError', 'Blocked', 'Blocked'],
   ['WorkerLostError', 'Blocked', 'Blocked'],
   ['StoreUnavailableError', 'Blocked', 'Blocked'],
-  ['StepTerminatedError', 'Cancelling', 'Undoing'],
+  ['StepTerminatedError', 'Cancelling', 'Cancelled'],
 ] as const)('with --on-failure=undo, a create that has met %s and is %s becomes %s', (error, phase, to) => {
   const evidence = { at: 'a step', error, message: '', attempts: 1 };
   const state = withOperations(clusterWith([machine('cp-1')]), { verb: 'create', phase, onFailure: 'undo', evidence });

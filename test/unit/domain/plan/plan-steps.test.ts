@@ -24,6 +24,7 @@ type Row = {
 };
 
 /** Returns the state of a cluster that is being created, with the given Machine phases and steps. */
+const deleting = (state: ClusterState): ClusterState => ({ ...state, phase: 'Deleting' });
 const creating = (phases: Parameters<typeof machinesIn>[0], ...steps: readonly Step[]) => clusterWith(machinesIn(phases), { steps });
 const withAddons = (...of: Parameters<typeof creating>): ClusterState => ({ ...creating(...of), addonsReady: true });
 const inPhase = (state: ClusterState, phase: OperationPhase, verb: OperationVerb = 'create') => withOperations(state, { phase, verb });
@@ -179,22 +180,27 @@ const rows: readonly Row[] = [
   },
   {
     name: 'a delete removes everything in one step',
-    state: inPhase(creating({ 'cp-1': 'Running' }), 'Running', 'delete'),
+    state: deleting(inPhase(creating({ 'cp-1': 'Running' }), 'Running', 'delete')),
     start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
     name: 'a delete of a cluster that never got its infrastructure still removes any leftovers',
-    state: inPhase(acceptedCluster(), 'Running', 'delete'),
+    state: deleting(inPhase(acceptedCluster(), 'Running', 'delete')),
     start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
-    name: 'undoing a create removes the cluster as a delete does',
+    name: 'undoing a create first looks for data',
     state: inPhase(creating({ 'cp-1': 'Bootstrapping' }), 'Undoing'),
+    start: ['PrepareUndo: the create has failed, and --on-failure=undo deletes what it has made'],
+  },
+  {
+    name: 'undoing a create then removes the cluster as a delete does',
+    state: deleting(inPhase(creating({ 'cp-1': 'Bootstrapping' }), 'Undoing')),
     start: ['DeleteCluster: deletion of the cluster was requested'],
   },
   {
     name: 'an operation finishes when the removal of the cluster is done',
-    state: inPhase(creating({ 'cp-1': 'Pending' }, step('DeleteCluster', { state: 'Done' })), 'Undoing'),
+    state: deleting(inPhase(creating({ 'cp-1': 'Pending' }, step('DeleteCluster', { state: 'Done' })), 'Undoing')),
     action: 'finished',
   },
   {

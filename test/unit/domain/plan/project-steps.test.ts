@@ -3,7 +3,7 @@ import { startOperation } from '../../../../domain/state/accept-command.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { annotate } from '../../../../domain/commands/annotate.ts';
 import { nothingObserved } from '../../../../domain/plan/plan-facts.ts';
-import { mayLoseMachines } from '../../../../domain/plan/cluster-plan.ts';
+import { countLostMachines } from '../../../../domain/plan/cluster-plan.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { accepted, acceptedCluster, now } from '../support/clusters.ts';
 import { projectNewest } from '../support/newest-operation.ts';
@@ -24,7 +24,7 @@ test.for([
   ['scaling the control plane down counts as reducing the number of Machines', scaled(running(3, 0), controlPlaneOwner, 1), true],
   ['a rollout restart of a pool does not count as reducing the number of Machines', restarted(running(1, 2), poolOwner), false],
 ] as const)('the plan for %s', ([, state, expected]) => {
-  expect(mayLoseMachines(projectNewest(state, healthyFacts(state.machines)))).toBe(expected);
+  expect(countLostMachines(projectNewest(state, healthyFacts(state.machines)).steps) > 0).toBe(expected);
 });
 
 describe('previewing the steps of an operation', () => {

@@ -153,7 +153,7 @@ describe.each([
   });
 
   test('the cluster can be deleted', () => {
-    expect(runningSteps(settle(send(waiting, 'delete', { actor })))).toMatchObject([{ kind: 'DeleteCluster' }]);
+    expect(runningSteps(settle(send(waiting, 'delete', { actor, prepared: [] })))).toMatchObject([{ kind: 'DeleteCluster' }]);
   });
 
   test('the plan of a scale removes no Machine', () => {

@@ -69,7 +69,9 @@ function ask({ state, steps }: Pick<Progress, 'state' | 'steps'>, { words, args,
       return tell('scale', { owner: parseOwner(args[0] ?? '', []), replicas: Number(flags['replicas']), actor });
     case 'delete': {
       const { kind, name } = parseOneResource(args, ['cluster', 'machine']);
-      return kind === 'machine' ? tell('replace', { machine: name, actor }) : tell('delete', { actor, reason: named('cluster') });
+      return kind === 'machine'
+        ? tell('replace', { machine: name, actor })
+        : tell('delete', { actor, reason: named('cluster'), prepared: [] });
     }
     case 'remediate':
       return tell('remediate', { machine: named('machine'), actor });

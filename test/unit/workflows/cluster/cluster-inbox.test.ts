@@ -26,7 +26,7 @@ test.each([
   { what: 'a create that runs', state: acceptedCluster(), result: 'started', outcome: 'starts a new delete' },
 ])('a delete request during or after $what $outcome', ({ state, result }) => {
   const inbox = new ClusterInbox({ name: 'demo', state });
-  expect(inbox.carryOut('delete', { actor: 'grace@laptop' }).result).toBe(result);
+  expect(inbox.carryOut('delete', { actor: 'grace@laptop', prepared: [] }).result).toBe(result);
 });
 
 test.each([
@@ -41,20 +41,13 @@ test.each([
   expect(currentOperation(inbox.current())?.phase).toBe(phase);
 });
 
-/** Resuming a create must not switch it to the default --on-failure=undo, which could delete a cluster that is already in use. */
-test.each([
-  { said: 'nothing', command: { onFailure: 'undo', onFailureByDefault: true }, kept: 'block' },
-  { said: 'undo', command: { onFailure: 'undo' }, kept: 'undo' },
-] as const)(
-  'if an apply that specifies $said for --on-failure resumes a Blocked create with --on-failure=block, the create continues with $kept',
-  ({ command, kept }) => {
-    const state = inPhase(acceptedCluster(), 'Blocked');
-    const inbox = new ClusterInbox({ name: 'demo', state });
-    const placement = { ...state.identity, host: state.host };
-    expect(inbox.carryOut('apply', { desired: state.desired, placement, actor: 'ci', ...command }).result).toBe('resumed');
-    expect(currentOperation(inbox.current())).toMatchObject({ verb: 'create', phase: 'Running', onFailure: kept });
-  },
-);
+test('an apply that resumes a create decides anew what happens if it fails', () => {
+  const state = inPhase(acceptedCluster(), 'Blocked');
+  const inbox = new ClusterInbox({ name: 'demo', state });
+  const placement = { ...state.identity, host: state.host };
+  expect(inbox.carryOut('apply', { desired: state.desired, placement, actor: 'ci', onFailure: 'retain' }).result).toBe('resumed');
+  expect(currentOperation(inbox.current())).toMatchObject({ verb: 'create', phase: 'Running', onFailure: 'retain' });
+});
 
 const phases = (seen: ClusterState) => seen.machines.map(({ phase }) => phase);
 

@@ -1,0 +1,83 @@
+import { ActivityFailure, isCancellation, proxyActivities } from '@temporalio/workflow';
+import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
+import type { createObserveActivities } from '../../activities/watch/observe-activities.ts';
+import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
+import { defined } from '../../api/defined.ts';
+import type { Caller, CommandAccepted } from '../../domain/commands/command.ts';
+import { type BackupFailure, type DeletionAgreement, decideDeletion, decideWithoutBackup } from '../../domain/loss/decide-deletion.ts';
+import { type ClusterDeletion, describeLeftBehind } from '../../domain/loss/with-cluster.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { unknownObservation } from '../../domain/state/observation.ts';
+import { backupCluster } from '../backup/backup-cluster.ts';
+import { refusal } from '../cluster/cluster-inbox.ts';
+import { interactive, quick } from '../contracts/activity-options.ts';
+import { controlTaskQueue as taskQueue } from '../contracts/contracts.ts';
+import { toEvidence } from '../details/evidence.ts';
+
+const { sendCommand } = proxyActivities<ReturnType<typeof createCommandActivities>>({ ...quick, summary: 'send the deletion' });
+const { lookUpCluster } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...quick, taskQueue });
+const { observeCluster } = proxyActivities<ReturnType<typeof createObserveActivities>>({ ...interactive, taskQueue });
+
+type Target = Pick<ClusterIdentity, 'name' | 'uid'>;
+
+/** What a deletion leaves: the ID of the last backup or why there is none, and the volumes that a cloud keeps. */
+type Remains = { readonly backup?: string; readonly noBackup?: string; readonly left: readonly string[] };
+
+/**
+ * Deletes a cluster once its data is given up and its last backup is complete. Ends when the cluster's workflow has accepted the deletion.
+ * @throws ApplicationFailure with the type of the refusal; the cluster and its operations are then unchanged
+ */
+export async function requestDeletion(
+  input: Caller & DeletionAgreement & { readonly cluster: Target },
+): Promise<CommandAccepted & Remains> {
+  const { cluster, skipBackup: _skipBackup, ...caller } = input;
+  const remains = await prepareDeletion(cluster, input);
+  const notes = [...(remains.backup === undefined ? [] : [`its last backup is ${remains.backup}`]), ...remains.left.slice(0, 100)];
+  return { ...(await sendCommand({ cluster: cluster.name, command: 'delete', request: { ...caller, prepared: notes } })), ...remains };
+}
+
+/**
+ * Checks what the deletion of a cluster would destroy, and takes its last backup.
+ * @throws ApplicationFailure if the cluster must stay
+ */
+export async function prepareDeletion(cluster: Target, agreement: Pick<Caller, 'actor'> & DeletionAgreement): Promise<Remains> {
+  const check = async () => {
+    const deletion = await observeDeletion(cluster);
+    const { action, reasons, next } = decideDeletion(deletion, agreement);
+    if (action === 'refuse') throw refusal('Conflict', reasons, next);
+    return { deletion, action, left: describeLeftBehind(deletion) };
+  };
+  const before = await check();
+  if (before.action === 'delete') return { left: before.left };
+  const taken = await takeLastBackup(cluster, agreement.actor);
+  // A backup can take minutes, in which somebody may bind a volume or protect the cluster.
+  const { deletion, left } = await check();
+  if (typeof taken === 'string') return { backup: taken, left };
+  const { action, reasons, next } = decideWithoutBackup(deletion, taken);
+  if (action === 'refuse') throw refusal('Conflict', reasons, next);
+  return { left, ...defined({ noBackup: reasons[0] }) };
+}
+
+async function observeDeletion({ name, uid }: Target): Promise<ClusterDeletion> {
+  const { state } = await lookUpCluster({ name });
+  if (state?.identity.uid !== uid) throw refusal('NotFound', [`cluster ${name} was deleted meanwhile`]);
+  const { identity, allocation, phase } = state;
+  if (allocation === undefined || phase === 'Deleting') return { state, observation: unknownObservation('it is not running', Date.now()) };
+  const observation = await observeCluster({ cluster: { identity, allocation }, data: true, volumes: true }).catch((error: unknown) => {
+    if (isCancellation(error)) throw error;
+    return unknownObservation(toEvidence(error, 'observation').message, Date.now());
+  });
+  return { state, observation };
+}
+
+/** Returns the backup's ID, or why it has failed. */
+async function takeLastBackup({ name: cluster, uid }: Target, actor: string): Promise<string | BackupFailure> {
+  const reason = 'before the cluster is deleted';
+  try {
+    return (await backupCluster({ cluster, uid, origin: 'manual', withoutMajority: 'also', isLast: true, actor, reason })).backup.id;
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    const hadSnapshot = error instanceof ActivityFailure && error.activityType === 'uploadBackup';
+    return { message: toEvidence(error, 'backup').message, hadSnapshot };
+  }
+}
