@@ -6,7 +6,6 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseSetupArguments, usage } from './arguments.mjs';
 import { removeLeftContainers } from './docker-cli.mjs';
-import { withLock } from './lock.mjs';
 import { checkSystem } from './preflight.mjs';
 import { exitCodes, SetupProblem } from './problems.mjs';
 import { Progress, seconds } from './progress.mjs';
@@ -14,6 +13,7 @@ import { endAllCommands } from './run-command.mjs';
 import { runSteps } from './run-steps.mjs';
 import { planSteps, removeLeftWork } from './steps.mjs';
 import { isComplete, survey } from './survey.mjs';
+import { withLock } from '../config/lock.mjs';
 import { cacheDir, platformOf } from '../config/tool-paths.mjs';
 import { serverParts } from './part-companions.mjs';
 import { chooseSource, isPresent } from './part-sources.mjs';
@@ -24,6 +24,16 @@ const lockWaitMs = 60 * 60_000;
 /** @param {number} holder */
 function onWait(holder) {
   process.stderr.write(`set-up: waiting for another set-up (process ${holder})\n`);
+}
+
+/** @param {number} holder */
+function busy(holder) {
+  return new SetupProblem({
+    code: exitCodes.busy,
+    what: `another set-up (process ${holder}) is still running`,
+    unchanged: 'nothing was started',
+    next: ['wait for it, or end it'],
+  });
 }
 
 async function mustCompileServer() {
@@ -72,7 +82,7 @@ async function main(argv) {
     return exitCodes.ok;
   }
   await mkdir(cacheDir(), { recursive: true });
-  await withLock({ path: join(cacheDir(), 'setup.lock'), waitMs: lockWaitMs, onWait }, async () => {
+  await withLock({ path: join(cacheDir(), 'setup.lock'), waitMs: lockWaitMs, onWait, busy }, async () => {
     await removeLeftWork();
     for (const target of targets) {
       for (let looksAgain = true; looksAgain;) {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { variables as documented } from '../../api/environment.mjs';
 import { ConflictError, SetupError } from '../../client/errors.ts';
 import { localHome, type LocalHome } from '../../client/local/home.ts';
-import { processEnvironment } from '../../client/local/process-identity.ts';
+import { processEnvironment } from '../../config/process-identity.mjs';
 import { readRecord, runningRecord } from '../../client/local/process-record.ts';
 import { readJsonFields } from '../../client/local/read-files.ts';
 import { loopback } from '../../client/temporal/proxies.ts';

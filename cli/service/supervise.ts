@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { prepareHome, type LocalHome } from '../../client/local/home.ts';
-import { processIdentity } from '../../client/local/process-identity.ts';
+import { processIdentity } from '../../config/process-identity.mjs';
 import { isRunning, readRecord, removeRecord, runningRecord, writeRecord, type ProcessRecord } from '../../client/local/process-record.ts';
 import { slipwayVersion } from '../../client/version.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';

@@ -1,7 +1,7 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LocalHome } from './home.ts';
-import { processIdentity } from './process-identity.ts';
+import { processIdentity } from '../../config/process-identity.mjs';
 import { readJsonFields } from './read-files.ts';
 
 export type LocalProcessName = 'temporal' | 'web-ui' | 'web-ui-gate' | 'worker' | 'simulator' | 'service';

@@ -4,7 +4,7 @@ import { closeSync, openSync, renameSync, statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LOG_KEPT_BYTES } from '../../config/tool-paths.mjs';
 import { errnoOf, messageOf, SetupError } from '../errors.ts';
-import { processIdentity } from './process-identity.ts';
+import { processIdentity } from '../../config/process-identity.mjs';
 
 /**
  * Timeout for the start of a local process, such as the worker. It is long, because a start can take minutes on a busy host. A crash is

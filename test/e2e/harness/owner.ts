@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { processIdentity } from '../../../client/local/process-identity.ts';
+import { processIdentity } from '../../../config/process-identity.mjs';
 
 const owner = z.object({ pid: z.int(), identity: z.string() });
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { processIdentity } from '../../../client/local/process-identity.ts';
+import { processIdentity } from '../../../config/process-identity.mjs';
 import { writeRecord } from '../../../client/local/process-record.ts';
 import type { Installation } from './installation.ts';
 import { formatInterruption, places, type Interruption } from './interruptions.ts';

@@ -10,7 +10,7 @@ import { SetupError, UsageError } from '../../../client/errors.ts';
 import { localHome, prepareHome, type LocalHome } from '../../../client/local/home.ts';
 import { withHomeLock } from '../../../client/local/lock.ts';
 import { parsePort, rememberedPorts, rememberPorts, requireFreePorts } from '../../../cli/local/ports.ts';
-import { processIdentity } from '../../../client/local/process-identity.ts';
+import { processIdentity } from '../../../config/process-identity.mjs';
 import { isRunning, readRecord, runningRecord, writeRecord, type ProcessRecord } from '../../../client/local/process-record.ts';
 import { lastLogLines } from '../../../client/local/read-files.ts';
 import { startProcess, type StartedProcess } from '../../../client/local/start-process.ts';

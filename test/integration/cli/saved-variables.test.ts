@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { knownVariables, refuseOtherVariables, variablesFile } from '../../../cli/local/saved-variables.ts';
 import { localHome, prepareHome } from '../../../client/local/home.ts';
-import { processIdentity } from '../../../client/local/process-identity.ts';
+import { processIdentity } from '../../../config/process-identity.mjs';
 import { writeRecord } from '../../../client/local/process-record.ts';
 import { scratchOfTest } from '../../scratch.ts';
 import { slipwayIn } from '../../unit/cli/support/run-slipway.ts';

@@ -1,12 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { readdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { withLock } from '../../../setup/lock.mjs';
-import { exitCodes } from '../../../setup/problems.mjs';
+import { withLock } from '../../../config/lock.mjs';
 import { scratchOfTest } from '../../scratch.ts';
 
-describe("the lock of set-up's cache", () => {
+describe('a lock', () => {
   let folder: string;
   let path: string;
 
@@ -15,9 +14,9 @@ describe("the lock of set-up's cache", () => {
     path = join(folder, 'setup.lock');
   });
 
-  const options = () => ({ path, waitMs: 10_000, onWait: () => undefined });
+  const options = () => ({ path, waitMs: 10_000, busy: (holder: number) => new Error(`held by ${holder}`) });
 
-  test("the lock of set-up's cache lets only one caller work at a time, and leaves no file behind", async () => {
+  test('a lock lets only one caller work at a time, and leaves no file behind', async () => {
     let inside = 0;
     let most = 0;
     const work = async () => {
@@ -31,28 +30,37 @@ describe("the lock of set-up's cache", () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  test("the lock of set-up's cache is released after a failure", async () => {
+  test('a lock is released after a failure', async () => {
     await expect(withLock(options(), () => Promise.reject(new Error('no')))).rejects.toThrow('no');
     expect(await withLock(options(), async () => 'yes')).toBe('yes');
   });
 
-  test("the lock of set-up's cache is taken over from a process that was killed", async () => {
+  test('a lock is taken over from a process that was killed', async () => {
     const child = spawnSync(process.execPath, ['-e', '']);
-    await writeFile(path, JSON.stringify({ pid: child.pid, startedAt: '1' }));
+    await writeFile(path, JSON.stringify({ pid: child.pid, identity: '1' }));
     expect(await withLock(options(), async () => 'mine')).toBe('mine');
   });
 
-  test.runIf(process.platform === 'linux')('set-up takes over a cache lock left by an earlier process with the same ID', async () => {
-    await writeFile(path, JSON.stringify({ pid: process.pid, startedAt: '1' }));
+  test('a lock is taken over from an earlier process with the same ID', async () => {
+    await writeFile(path, JSON.stringify({ pid: process.pid, identity: '1' }));
     expect(await withLock(options(), async () => 'mine')).toBe('mine');
   });
 
-  test("a running process that holds the lock of set-up's cache makes others wait, and the error names that process", async () => {
+  test.each(['', '{"pid":1', '\0\0\0', 'null', '{}', '{"pid":999999999}'])('a lock with the content %j is taken over', async (content) => {
+    await writeFile(path, content);
+    expect(await withLock(options(), async () => 'mine')).toBe('mine');
+    expect(await readdir(folder)).toEqual([]);
+  });
+
+  test('a lock that cannot be read is taken over', async () => {
+    await mkdir(path);
+    expect(await withLock(options(), async () => 'mine')).toBe('mine');
+  });
+
+  test('a running holder makes others wait, and the error names it', async () => {
     const waited: number[] = [];
-    const outcome = withLock(options(), () => withLock({ path, waitMs: 0, onWait: (holder) => waited.push(holder) }, async () => 'never'));
-    await expect(outcome).rejects.toMatchObject({
-      code: exitCodes.busy,
-      message: expect.stringContaining(`process ${process.pid}`),
-    });
+    const impatient = { ...options(), waitMs: 250, onWait: (holder: number) => waited.push(holder) };
+    await expect(withLock(options(), () => withLock(impatient, async () => 'never'))).rejects.toThrow(`held by ${process.pid}`);
+    expect(waited).toEqual([process.pid]);
   });
 });

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { localHome, prepareHome, type LocalHome } from '../../../client/local/home.ts';
-import { processIdentity } from '../../../client/local/process-identity.ts';
+import { processIdentity } from '../../../config/process-identity.mjs';
 import { writeRecord, type ProcessRecord } from '../../../client/local/process-record.ts';
 import { resolveTarget } from '../../../client/temporal/target.ts';
 import { scratchOfTest } from '../../scratch.ts';

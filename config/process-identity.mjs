@@ -1,15 +1,21 @@
+// @ts-check
 import { readFileSync } from 'node:fs';
 
 /**
  * Returns a fingerprint of a process, based on its start time, to detect a reused PID. Returns undefined if the process does not exist or
  * is a zombie.
+ * @param {number} pid
  */
-export function processIdentity(pid: number): string | undefined {
+export function processIdentity(pid) {
   return process.platform === 'linux' ? linuxIdentity(pid) : psIdentity(pid);
 }
 
-/** Returns the environment with which one of the user's processes was started; nothing if the system does not show it. */
-export function processEnvironment(pid: number): NodeJS.ProcessEnv {
+/**
+ * Returns the environment with which one of the user's processes was started; nothing if the system does not show it.
+ * @param {number} pid
+ * @returns {NodeJS.ProcessEnv}
+ */
+export function processEnvironment(pid) {
   try {
     const entries =
       process.platform === 'linux'
@@ -21,7 +27,8 @@ export function processEnvironment(pid: number): NodeJS.ProcessEnv {
   }
 }
 
-function linuxIdentity(pid: number): string | undefined {
+/** @param {number} pid */
+function linuxIdentity(pid) {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     // In /proc/PID/stat, the command's name can contain spaces and parentheses, so fields are counted after the last parenthesis.
@@ -36,13 +43,18 @@ function linuxIdentity(pid: number): string | undefined {
   }
 }
 
-function ps(pid: number, ...flags: readonly string[]): string {
+/**
+ * @param {number} pid
+ * @param {string[]} flags
+ */
+function ps(pid, ...flags) {
   // Imports node:child_process lazily, because Linux does not need it and loading it would delay every command.
   const { execFileSync } = process.getBuiltinModule('node:child_process');
   return execFileSync('ps', [...flags, '-p', String(pid)], { encoding: 'utf8', timeout: 5_000 }).trim();
 }
 
-function psIdentity(pid: number): string | undefined {
+/** @param {number} pid */
+function psIdentity(pid) {
   try {
     const line = ps(pid, '-o', 'stat=,lstart=');
     return line === '' || line.startsWith('Z') ? undefined : line.replace(/^\S+\s+/, '');
