@@ -6,6 +6,7 @@ import { hasPolledLately } from '../../domain/state/serving-host.ts';
 import type * as workflows from '../../workflows/all.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { isRead, readersWorkflowId, readQuery, readWorkflowId, type Read } from '../../workflows/contracts/reads.ts';
+import { requestKinds, type RequestType } from '../../workflows/contracts/request-kinds.ts';
 import { clusterNameKey, startUnlisted } from '../../workflows/contracts/search-attributes.ts';
 import { currentActor, currentCaller } from '../actor.ts';
 import { localHome } from '../local/home.ts';
@@ -23,30 +24,7 @@ export type WorkflowType = keyof typeof workflows;
 export type InputOf<Type extends WorkflowType> = Parameters<(typeof workflows)[Type]>[0];
 export type ResultOf<Type extends WorkflowType> = Awaited<ReturnType<(typeof workflows)[Type]>>;
 
-/**
- * Workflow types that appear in Temporal's default workflow list, because they change something. Read-only workflows are hidden, so that
- * they do not clutter the list.
- */
-const listed: ReadonlySet<WorkflowType> = new Set([
-  'adoptCluster',
-  'adoptFromBackup',
-  'adoptKubeadm',
-  'recoverLostCluster',
-  'recoverOntoNew',
-  'deleteBackup',
-  'changeBackupSchedule',
-  'rotateBackupKey',
-  'exportBackupKeys',
-  'addHosts',
-  'cleanHosts',
-  'cordonHost',
-  'removeHost',
-  'tryPool',
-  'loadImages',
-  'revokeKubeconfig',
-]);
-
-type WorkflowRequest<Type extends WorkflowType> = Omit<Attempt, 'session'> & {
+type WorkflowRequest<Type extends RequestType> = Omit<Attempt, 'session'> & {
   readonly type: Type;
   /** Prefix of the workflow's ID. A random suffix makes the ID unique. */
   readonly idPrefix: string;
@@ -58,11 +36,12 @@ type WorkflowRequest<Type extends WorkflowType> = Omit<Attempt, 'session'> & {
  * Starts a short workflow and waits for its result.
  * @throws NoWorkerError as soon as it is clear that no worker runs; CliError if the workflow fails
  */
-export async function runWorkflow<Type extends WorkflowType>(
+export async function runWorkflow<Type extends RequestType>(
   session: TemporalSession,
   request: WorkflowRequest<Type>,
 ): Promise<ResultOf<Type>> {
   const { type, idPrefix, input, timeoutMs = 60_000, ...attempt } = request;
+  const isChange = requestKinds[type] === 'change';
   const workflowId = `${idPrefix}-${randomBytes(4).toString('hex')}`;
   const abort = new AbortController();
   const startedAt = performance.now();
@@ -80,7 +59,7 @@ export async function runWorkflow<Type extends WorkflowType>(
       }),
     );
   try {
-    const starting = listed.has(type)
+    const starting = isChange
       ? start([])
       : startUnlisted(start, (details) =>
           session.reporter.trace(`Temporal refused the search attribute that hides this request, so the Web UI lists it: ${details}`),
@@ -92,11 +71,11 @@ export async function runWorkflow<Type extends WorkflowType>(
     const result = withDeadline(session, () => session.connection.withAbortSignal(abort.signal, () => handle.result()), timeoutMs + 5_000);
     // A change that a worker has begun waits for the next worker, because ending it would leave it half done.
     const withoutWorker = failWithoutWorker(session, attempt, abort.signal).catch(async (error: unknown) => {
-      if (!abort.signal.aborted && listed.has(type) && (await hasBegun(session, handle))) return result;
+      if (!abort.signal.aborted && isChange && (await hasBegun(session, handle))) return result;
       throw error;
     });
     return await Promise.race([result, withoutWorker]).catch(async (error: unknown) => {
-      await abandon(session, type, handle).catch(() => undefined);
+      await abandon(session, isChange, handle).catch(() => undefined);
       throw error;
     });
   } catch (error) {
@@ -119,13 +98,13 @@ async function startAsReader<Result>(session: TemporalSession, { type, input }: 
   return session.client.getHandle<() => Promise<Result>>(readWorkflowId(read));
 }
 
-/** Terminates a request's workflow after the CLI has stopped waiting. A `listed` one that has begun runs on, so that its change completes. */
+/** Terminates a request's workflow after the CLI has stopped waiting. A change that has begun runs on, so that it completes. */
 async function abandon(
   session: TemporalSession,
-  type: WorkflowType,
+  isChange: boolean,
   handle: Pick<WorkflowHandle, 'fetchHistory' | 'terminate'>,
 ): Promise<void> {
-  if (listed.has(type) && (await hasBegun(session, handle, ABANDON_MS))) return;
+  if (isChange && (await hasBegun(session, handle, ABANDON_MS))) return;
   await withDeadline(session, () => handle.terminate('the caller has gone'), ABANDON_MS);
 }
 

@@ -1,9 +1,10 @@
 import { createSealingKeyPair, unseal } from '../../api/secrets/sealed-box.ts';
 import type { SealedAnswer } from '../../workflows/contracts/request-contracts.ts';
-import { runWorkflow, type InputOf, type ResultOf, type WorkflowType } from './run-workflow.ts';
+import type { RequestType } from '../../workflows/contracts/request-kinds.ts';
+import { runWorkflow, type InputOf, type ResultOf } from './run-workflow.ts';
 import type { TemporalSession } from './session.ts';
 
-type SealedType = { [Type in WorkflowType]: ResultOf<Type> extends SealedAnswer ? Type : never }[WorkflowType];
+type SealedType = { [Type in RequestType]: ResultOf<Type> extends SealedAnswer ? Type : never }[RequestType];
 
 type SealedQuestion<Type extends SealedType> = {
   readonly type: Type;

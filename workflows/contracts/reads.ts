@@ -1,36 +1,13 @@
 import { defineQuery } from '@temporalio/workflow';
 import { workflowGeneration } from './contracts.ts';
+import { requestKinds, type RequestType } from './request-kinds.ts';
 
 /** Messages with which a user who has only Temporal's read role, and so cannot start workflows, sends requests to a worker (ADR 30). */
 
-/** Workflow types that a read-only user may request, because they change nothing and return no credential. */
-const reads = [
-  'collectSupport',
-  'describeBackup',
-  'describeInstallation',
-  'listBackupKeys',
-  'listBackups',
-  'listHosts',
-  'listUnmanaged',
-  'listKubeconfigs',
-  'listPools',
-  'observeBackups',
-  'observeCluster',
-  'planClusterRelease',
-  'readAutoscalerLedger',
-  'readFleet',
-  'readHistory',
-  'readMachineLogs',
-  'readRevisions',
-  'readSoftware',
-  'renderOidcKubeconfig',
-  'showBackupSchedule',
-  'showPatchSchedule',
-  'simulateAutoscaling',
-] as const;
+type ReadType = { [Type in RequestType]: (typeof requestKinds)[Type] extends 'read' ? Type : never }[RequestType];
 
-export function isRead(type: string): type is (typeof reads)[number] {
-  return reads.some((read) => read === type);
+export function isRead(type: string): type is ReadType {
+  return Object.entries(requestKinds).some(([name, kind]) => name === type && kind === 'read');
 }
 
 export type Read = {
