@@ -118,7 +118,7 @@ export function mishapOf(seed: number): readonly Line[] {
  * other more often than many.
  */
 export async function anyStoryEndsRight(installation: Installation, seed: number) {
-  const [others = []] = await fc.sample(fc.shuffledSubarray([...eventNames.others], { minLength: 8, maxLength: 8 }), {
+  const [others = []] = await fc.sample<EventName[]>(fc.shuffledSubarray([...eventNames.others], { minLength: 8, maxLength: 8 }), {
     seed,
     numRuns: 1,
     plugins: [fc.unbiased()],
