@@ -63,7 +63,7 @@ export async function createCertificateAuthority(request: {
 export function createServiceAccountKeys(
   privateKeyPem = encodePrivateKey(generateKeyPairSync('ec', { namedCurve: KEY_ALGORITHM.namedCurve }).privateKey),
 ): { readonly privateKeyPem: string; readonly publicKeyPem: string } {
-  return { privateKeyPem, publicKeyPem: createPublicKey(privateKeyPem).export({ format: 'pem', type: 'spki' }).toString() };
+  return { privateKeyPem, publicKeyPem: createPublicKey(privateKeyPem).export({ format: 'pem', type: 'spki' }) };
 }
 
 /** Returns when a certificate expires, in epoch milliseconds. */
@@ -82,7 +82,7 @@ export function encodeCertificate(certificate: GeneratedCertificate): string {
 
 /** Writes a key as PKCS #1 or SEC 1, as kubeadm does. client-go's ParsePublicKeysPEM accepts no other form for EC keys. */
 export function encodePrivateKey(key: KeyObject): string {
-  return key.export({ format: 'pem', type: key.asymmetricKeyType === 'rsa' ? 'pkcs1' : 'sec1' }).toString();
+  return key.export({ format: 'pem', type: key.asymmetricKeyType === 'rsa' ? 'pkcs1' : 'sec1' });
 }
 
 /**

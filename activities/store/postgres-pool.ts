@@ -58,6 +58,7 @@ function createPool(parameters: PostgresParameters): Pool {
     allowExitOnIdle: true,
     ...(usesTls && (binding === 'prefer' || binding === 'require') ? { enableChannelBinding: true } : {}),
     ...(binding === 'require' ? { Client: ChannelBindingClient } : {}),
+    // oxlint-disable-next-line typescript/no-misused-promises -- pg awaits this hook, although its types say otherwise.
     async onConnect(client) {
       if (client instanceof ChannelBindingClient && !client.isBound) throw noChannelBinding();
       if (session !== 'any') await requireWritable(client, session);

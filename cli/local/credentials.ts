@@ -126,6 +126,6 @@ async function createCertificate(): Promise<{ readonly certificate: string; read
     signingAlgorithm,
     extensions: [new SubjectAlternativeNameExtension([{ type: 'dns', value: SERVER_NAME }])],
   });
-  const key = KeyObject.from(keys.privateKey).export({ format: 'pem', type: 'pkcs8' }).toString();
+  const key = KeyObject.from(keys.privateKey).export({ format: 'pem', type: 'pkcs8' });
   return { certificate: `${certificate.toString('pem').trim()}\n`, key };
 }

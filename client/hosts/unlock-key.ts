@@ -96,9 +96,9 @@ async function decryptKey({ text, format, origin }: KeyFile, passphrase: string)
 
 function encodeKey(key: KeyObject, origin: string): string {
   if (key.asymmetricKeyType === 'ed25519') return encodeOpenSshKey(key.export({ format: 'jwk' }), '').privateKey;
-  if (key.asymmetricKeyType === 'rsa') return key.export({ format: 'pem', type: 'pkcs1' }).toString();
+  if (key.asymmetricKeyType === 'rsa') return key.export({ format: 'pem', type: 'pkcs1' });
   const isEcdsa = ['prime256v1', 'secp384r1', 'secp521r1'].includes(key.asymmetricKeyDetails?.namedCurve ?? '');
-  if (isEcdsa) return key.export({ format: 'pem', type: 'sec1' }).toString();
+  if (isEcdsa) return key.export({ format: 'pem', type: 'sec1' });
   throw unusable(origin);
 }
 

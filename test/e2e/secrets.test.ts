@@ -55,7 +55,7 @@ const secret = (name: string, type: string, stringData: Readonly<Record<string, 
 /** Returns YAML for three Secrets: file contents of Machines, a ClusterResourceSet's resource, and the service account key. */
 function secretDocuments(canaries: Canaries, cluster: string): string {
   const key = canaries.privateKey('provided key for service accounts');
-  const publicKey = createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString();
+  const publicKey = createPublicKey(key).export({ type: 'spki', format: 'pem' });
   const delivered = {
     apiVersion: 'v1',
     kind: 'Secret',

@@ -29,7 +29,7 @@ export function createCanaries(): Canaries {
     passwordHash: (name) => `$6$${remember(`${name}: salt`, fresh())}$${remember(`${name}: hash`, fresh())}`,
     privateKey(name) {
       const { privateKey: key } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-      const privateKey = key.export({ type: 'sec1', format: 'pem' }).toString();
+      const privateKey = key.export({ type: 'sec1', format: 'pem' });
       pemLines(privateKey).forEach((line, index) => remember(`${name}: line ${index + 1}`, line));
       return privateKey;
     },

@@ -304,7 +304,7 @@ const passphrase = 'canary 4711';
 function lock({ clientKey }: Pick<LentHost, 'clientKey'>): string {
   const parsed = ssh2.utils.parseKey(clientKey.privateKey);
   if (parsed instanceof Error) throw parsed;
-  return createPrivateKey(parsed.getPrivatePEM()).export({ format: 'pem', type: 'pkcs8', cipher: 'aes-256-cbc', passphrase }).toString();
+  return createPrivateKey(parsed.getPrivatePEM()).export({ format: 'pem', type: 'pkcs8', cipher: 'aes-256-cbc', passphrase });
 }
 
 /** Runs the CLI with a program in SSH_ASKPASS that prints `answer`, and counts how often that program runs. */

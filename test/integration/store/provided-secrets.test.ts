@@ -12,7 +12,7 @@ test('a cluster uses the certificates that its manifest provides, and gets new o
   const { secrets, intern, identity } = await openSecrets();
   const ca = await createCertificateAuthority({ commonName: 'mine', now: Date.now() });
   const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 });
-  const pkcs8 = rsa.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+  const pkcs8 = rsa.privateKey.export({ type: 'pkcs8', format: 'pem' });
   const provided = {
     ca: { certificate: await intern(`\n${ca.certificatePem}\n\n`), privateKey: await intern(ca.privateKeyPem) },
     sa: { certificate: await intern('the public half'), privateKey: await intern(pkcs8) },

@@ -70,8 +70,8 @@ describe('certificates that the user provides', () => {
     const { privateKey, publicKey } = rsa(2048);
     const p384 = generateKeyPairSync('ec', { namedCurve: 'secp384r1' });
     const curve: Pair = [
-      createPublicKey(p384.privateKey).export({ type: 'spki', format: 'pem' }).toString(),
-      p384.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+      createPublicKey(p384.privateKey).export({ type: 'spki', format: 'pem' }),
+      p384.privateKey.export({ type: 'pkcs8', format: 'pem' }),
     ];
     const chain: Pair = [`${ca.certificatePem}${other.certificatePem}`, ca.privateKeyPem];
     expect(parseGood(writeWith([certificates('sa', [publicKey, privateKey]), certificates('ca', chain)])).warnings).toEqual([]);

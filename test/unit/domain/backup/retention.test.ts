@@ -76,9 +76,10 @@ test('backup retention removes only scheduled backups, never the newest one, res
   );
 });
 
+const take = (stored: readonly KeptBackup[], now: number): KeptBackup => ({ ...backup(now), sequence: nextSequence(stored, now, now) });
+
 describe('a wrong clock', () => {
   const two = { last: 2, hourly: 0, daily: 0 };
-  const take = (stored: readonly KeptBackup[], now: number): KeptBackup => ({ ...backup(now), sequence: nextSequence(stored, now, now) });
 
   test('backups dated ahead neither displace others nor count as the newest', () => {
     const all = [...every(MINUTE, 2), backup(noon + 366 * DAY), backup(noon + 365 * DAY)];
