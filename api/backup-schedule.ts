@@ -32,6 +32,16 @@ export const DEFAULT_BACKUP_SCHEDULE = {
   catchupWindowMs: 10 * MINUTE,
 } as const satisfies Omit<BackupSchedule, 'name'>;
 
+/** Hours between the drills of a cluster on hosts or in a cloud, unless its manifest has a BackupSchedule of its own. */
+export const HOSTS_DRILL_HOURS = 168;
+
+/** The schedule of a cluster on hosts or in a cloud whose owner has set none. `generate` writes the same. */
+export const HOSTS_BACKUP_SCHEDULE: BackupSchedule = {
+  name: 'default',
+  ...DEFAULT_BACKUP_SCHEDULE,
+  drillEveryMs: HOSTS_DRILL_HOURS * 60 * MINUTE,
+};
+
 /**
  * Derives a backup schedule's default limits from the longest gap between two runs. The newest backup is too old shortly after that gap has
  * passed, and a missed backup may be taken until the next run.

@@ -2,8 +2,9 @@ import { basename } from 'node:path';
 import { defined } from '../../api/defined.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import type { BackupHeader } from '../../domain/backup/backup-manifest.ts';
-import { sortNewestFirst } from '../../domain/backup/backup-order.ts';
+import { isDatedAhead, sortNewestFirst } from '../../domain/backup/backup-order.ts';
 import type { BackupList, ListedBackup } from '../../domain/backup/backup-view.ts';
+import { findNewest } from '../../domain/backup/newest-backup.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { BackupDestination, StoredObject } from '../seams/backup-destination.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
@@ -28,6 +29,11 @@ type Expected = { readonly name: string; readonly uid?: string; readonly id: str
 export type BackupCatalog = {
   /** Lists the backups of all past and present clusters with this name, newest first. With `uid`, lists only that cluster's backups. */
   list(cluster: { readonly name: string; readonly uid?: string }, signal: AbortSignal): Promise<BackupList>;
+  /**
+   * Returns the usable backup with the latest date, and one that is dated ahead only if there is no other. Mostly reads one header, where
+   * `list` reads all.
+   */
+  findRecent(cluster: Pick<ClusterIdentity, 'name' | 'uid'>, signal: AbortSignal): Promise<ListedBackup | undefined>;
   /** @throws BackupNotFoundError */
   find(cluster: string, id: string, signal: AbortSignal): Promise<{ readonly key: string; readonly backup: ListedBackup }>;
   /** Opens a backup file and returns its stream with everything needed to decrypt it. @throws BackupNotFoundError */
@@ -111,6 +117,19 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
         backups: sortNewestFirst(backups, Date.now()),
         unreadable,
       };
+    },
+    async findRecent(cluster, signal) {
+      let ahead: ListedBackup | undefined;
+      // A backup's ID begins with its date.
+      for (const object of (await listObjects(cluster, signal)).toReversed()) {
+        const backup = await readHeader(object, signal).catch((error: unknown) => {
+          if (!isOfOneObject(error) || error instanceof BackupCredentialsError) throw error;
+        });
+        if (!backup || findNewest([backup]) === undefined) continue;
+        if (!isDatedAhead(backup, Date.now())) return backup;
+        ahead ??= backup;
+      }
+      return ahead;
     },
     async ownerOf(id, signal) {
       // Lists object names without reading the objects, because each key begins with its cluster's name.

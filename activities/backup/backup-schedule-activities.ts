@@ -32,7 +32,14 @@ class ScheduleNotSettledError extends Error {
  * Manages Temporal's schedule of a cluster's backups. The cluster workflow decides what it should be; see
  * BackupScheduleKeeper.
  */
-export function createBackupScheduleActivities({ clusters, schedules, now }: Services) {
+export function createBackupScheduleActivities({ clusters, schedules, catalog, now }: Services) {
+  /** Starts a backup unless the schedule is paused or the cluster has a recent one. If the destination fails, that backup reports it. */
+  const backUpIfLacking = async (cluster: ClusterIdentity): Promise<void> => {
+    const schedule = await schedules.find(cluster.name);
+    if (schedule === undefined || schedule.pausedNow) return;
+    const recent = await catalog.findRecent(cluster, cancellationSignal()).catch(() => undefined);
+    if (recent === undefined || Math.abs(now() - recent.createdAt) > schedule.maxAgeMs) await schedules.trigger(cluster.name);
+  };
   const findSettled = async (cluster: string): Promise<BackupScheduleView | undefined> => {
     for (;;) {
       const [state, found] = await Promise.all([findManaged(clusters, cluster), schedules.find(cluster)]);
@@ -49,11 +56,14 @@ export function createBackupScheduleActivities({ clusters, schedules, now }: Ser
     async syncBackupSchedule(request: {
       cluster: ClusterIdentity;
       schedule?: BackupSchedule;
-      /** Whether the schedule comes from the manifest or from a command. Defaults to 'manifest'. */ source?: ScheduleSource;
+      /** Defaults to 'manifest'. */ source?: ScheduleSource;
       actor: string;
+      /** True if the cluster must not wait for the schedule's next run to get a backup. */
+      isBackupExpected?: boolean;
     }): Promise<void> {
       const { cluster, schedule, source = 'manifest', actor } = request;
       await (schedule === undefined ? schedules.remove(cluster.name) : schedules.ensure({ cluster, schedule, source, actor }));
+      if (request.isBackupExpected === true) await backUpIfLacking(cluster);
     },
 
     /** Changes a cluster's backup schedule and returns the result. @throws AdmissionRefusedError if the cluster has no schedule */

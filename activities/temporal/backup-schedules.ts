@@ -19,7 +19,7 @@ import { startsAs, type ScheduleStart } from './schedules.ts';
 
 const argsSchema = z.looseObject({
   uid: z.string(),
-  source: z.enum(['manifest', 'command']),
+  source: z.enum(['manifest', 'command', 'default']),
   schedule: z.object({
     name: z.string(),
     cron: z.string(),
@@ -90,6 +90,9 @@ export function createBackupSchedules({
         if (!(error instanceof ScheduleAlreadyRunning)) throw error;
         // Leaves an up-to-date backup schedule untouched, so that a pause or resume by the user stays.
         if (await startsAs(handleOf(cluster.name), { input, taskQueue: start.taskQueue })) return;
+        const present = source === 'default' ? readInput(await handleOf(cluster.name).describe()) : undefined;
+        // The default does not replace a schedule that an earlier Slipway version has set by command, and kept only in Temporal.
+        if (present?.uid === cluster.uid && present.source === 'command') return;
         await handleOf(cluster.name).update((before) => {
           const last = readInput(before);
           const stays = last?.uid === cluster.uid && isPauseOfPerson(last.schedule, schedule, before.state.paused);

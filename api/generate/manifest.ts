@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { DEFAULT_BACKUP_SCHEDULE } from '../backup-schedule.ts';
+import { DEFAULT_BACKUP_SCHEDULE, HOSTS_DRILL_HOURS } from '../backup-schedule.ts';
 import { defined } from '../defined.ts';
 import { DEFAULT_NETWORK, DEFAULT_PROVISIONER } from '../defaults.ts';
 import { FORMS, HOSTS, type ClusterKind, type Fields } from './generated-forms.ts';
@@ -187,7 +187,12 @@ const makeSchedule = (name: string, namespace: string): Fields => ({
   apiVersion: apiVersionOf('BackupSchedule'),
   kind: 'BackupSchedule',
   metadata: { name, namespace },
-  spec: { clusterName: name, schedule: DEFAULT_BACKUP_SCHEDULE.cron, keep: DEFAULT_BACKUP_SCHEDULE.keep, drillEvery: '168h' },
+  spec: {
+    clusterName: name,
+    schedule: DEFAULT_BACKUP_SCHEDULE.cron,
+    keep: DEFAULT_BACKUP_SCHEDULE.keep,
+    drillEvery: `${HOSTS_DRILL_HOURS}h`,
+  },
 });
 
 /** Inserts options as values, not as text, so that a name cannot add YAML of its own. */

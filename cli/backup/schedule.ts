@@ -92,7 +92,7 @@ function describe({ keep, maxAgeMs, catchupWindowMs, source, scheduleId, pausedN
     Limit: `unhealthy if the newest backup is older than ${formatAge(maxAgeMs)}`,
     'Catch-up': `a backup that is more than ${formatAge(catchupWindowMs)} late is skipped; never two at once`,
     ...(schedule.drillEveryMs !== undefined && { Drill: `every ${formatAge(schedule.drillEveryMs)}` }),
-    From: source === 'manifest' ? 'the manifest' : 'slipway backup schedule',
+    From: { manifest: 'the manifest', command: 'slipway backup schedule', default: 'the default for hosts and clouds' }[source],
     'In Temporal': scheduleId,
     Note: note,
   });

@@ -110,7 +110,8 @@ function registerSchedule(command: Command): void {
     .summary('take backups on a schedule')
     .description(
       "Shows, sets or changes a cluster's backup schedule. A BackupSchedule of the manifest can be paused and triggered here,\n" +
-        'but changed only in the manifest. Settings without a flag stay unchanged; a new schedule has the defaults.',
+        'but changed only in the manifest. Settings without a flag stay unchanged; a new schedule has the defaults.\n' +
+        'A cluster on hosts or in a cloud has a schedule until you remove it.',
     )
     .argument(...clusterArgument)
     .option('--cron <expression>', 'when: minute hour day month weekday, or @daily and the like (default: "*/10 * * * *")')

@@ -27,7 +27,7 @@ export type BackupList = {
 };
 
 /** Where a backup schedule was set. One in the manifest overrides one from a CLI command, and only `apply` can change it. */
-export type ScheduleSource = 'manifest' | 'command';
+export type ScheduleSource = 'manifest' | 'command' | 'default';
 
 export type BackupScheduleView = BackupSchedule & {
   readonly source: ScheduleSource;

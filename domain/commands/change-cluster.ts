@@ -1,6 +1,7 @@
 import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { keepDroppedSchedule } from '../backup/wanted-schedule.ts';
 import { addonsHash, publishedBefore, wantedPublished } from '../rollout/published.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { continuesBeside, startOperation, type OperationStart } from '../state/accept-command.ts';
@@ -145,6 +146,7 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
     ...(stillSkipped.length === 0 ? {} : { skipped: stillSkipped }),
     ...control,
     ...beginMove(state, desired),
+    ...keepDroppedSchedule(state, desired),
     ...(mayBeginAnew(state, desired)
       ? withNewSettings(state, desired)
       : { machines: rememberParts(state.machines, state.desired, desired), published }),

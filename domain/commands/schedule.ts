@@ -2,6 +2,7 @@ import { type BackupSchedule, DEFAULT_BACKUP_SCHEDULE, inTimeZone, usualLimits, 
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { findDifferences } from '../../api/compare/find-differences.ts';
 import type { ScheduleRequest } from '../backup/backup-view.ts';
+import { needsBackups, wantedSchedule } from '../backup/wanted-schedule.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { accept, refuse, type Caller, type Decision } from './command.ts';
 
@@ -11,7 +12,7 @@ import { accept, refuse, type Caller, type Decision } from './command.ts';
  */
 export function schedule(state: ClusterState, request: Caller & { readonly change: ScheduleRequest }, now: number): Decision {
   const { change, actor } = request;
-  const { identity, phase, desired, backupSchedule: kept } = state;
+  const { identity, phase, desired } = state;
   if (phase === 'Deleting') return refuse('Conflict', `cluster ${identity.name} is being deleted`);
   if (change.kind !== 'pause' && desired.backupSchedule !== undefined) {
     return refuse(
@@ -19,12 +20,15 @@ export function schedule(state: ClusterState, request: Caller & { readonly chang
       `cluster ${identity.name} has its schedule from its manifest (BackupSchedule ${desired.backupSchedule.name}). Nothing was changed. Change it there, and apply.`,
     );
   }
-  const wanted = wantedBy(change, kept?.schedule);
+  const current = desired.backupSchedule === undefined ? wantedSchedule(state)?.schedule : undefined;
+  // A new schedule starts from the removed one, so that its retention deletes no backup that the removed one has kept.
+  const wanted = wantedBy(change, change.kind === 'set' ? (state.backupSchedule?.schedule ?? current) : current);
   const about = { message: describeWanted(identity.name, change, wanted) };
-  if (findDifferences(kept?.schedule, wanted).length === 0) return accept(state, 'unchanged', about);
+  if (findDifferences(current, wanted).length === 0) return accept(state, 'unchanged', about);
   const { backupSchedule: _before, ...rest } = state;
-  const changed = wanted === undefined ? rest : { ...rest, backupSchedule: { schedule: wanted, actor, at: now } };
-  return accept(changed, 'changed', about);
+  const removed = current !== undefined && needsBackups(desired) ? ({ schedule: current, isRemoved: true } as const) : undefined;
+  const stored = wanted === undefined ? removed : { schedule: wanted };
+  return accept(stored === undefined ? rest : { ...rest, backupSchedule: { ...stored, actor, at: now } }, 'changed', about);
 }
 
 function describeWanted(cluster: string, { kind }: ScheduleRequest, wanted: BackupSchedule | undefined): string {
@@ -49,8 +53,8 @@ function completeSchedule(given: Partial<BackupSchedule>, kept: BackupSchedule |
   const [usualBefore, usual] = [usualLimits(former.cron), usualLimits(given.cron ?? former.cron)];
   const { timeZone = before, ...rest } = given;
   return {
-    name: 'command',
     ...former,
+    name: 'command',
     ...(former.maxAgeMs === usualBefore.maxAgeMs ? { maxAgeMs: usual.maxAgeMs } : {}),
     ...(former.catchupWindowMs === usualBefore.catchupWindowMs ? { catchupWindowMs: usual.catchupWindowMs } : {}),
     ...rest,
@@ -65,6 +69,7 @@ function completeSchedule(given: Partial<BackupSchedule>, kept: BackupSchedule |
 export function scheduleConflicts({ desired, backupSchedule: kept }: ClusterState, manifest: DesiredCluster): readonly string[] {
   const { backupSchedule: wanted } = manifest;
   if (kept === undefined || wanted === undefined || desired.backupSchedule !== undefined) return [];
+  if (kept.isRemoved === true || kept.isFromManifest === true) return [];
   const differences = findDifferences(kept.schedule, { ...wanted, name: kept.schedule.name }).map(({ path }) => path.join('.'));
   if (differences.length === 0) return [];
   return [

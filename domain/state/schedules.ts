@@ -1,11 +1,15 @@
 import type { BackupSchedule } from '../../api/backup-schedule.ts';
 
-/** A backup schedule set with a command. It applies only while the manifest has none. */
+/** A backup schedule that is stored with the cluster, mostly set by a command. It applies only while the manifest has none. */
 export type CommandedSchedule = {
   readonly schedule: BackupSchedule;
   readonly actor: string;
   /** When the schedule was set (epoch milliseconds, workflow time). */
   readonly at: number;
+  /** True if the owner has removed the schedule of a cluster that would otherwise get the default. */
+  readonly isRemoved?: true;
+  /** True if the schedule stood in an earlier manifest, so a later manifest may replace it without --force. */
+  readonly isFromManifest?: true;
 };
 
 /** When Slipway patches the hosts of a cluster by itself. */

@@ -1,8 +1,4 @@
 import { expect, test, onTestFinished } from 'vitest';
-import { generateManifest } from '../../api/generate/manifest.ts';
-import { parseManifest } from '../../api/read/parse-manifest.ts';
-import { versions } from '../../api/versions.mjs';
-import { planOf } from './agreed-plan.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { countCalls, desiredCluster, withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
@@ -142,14 +138,3 @@ async function listTypes(query: string): Promise<readonly string[]> {
   for await (const { type } of env().client.workflow.list({ query })) types.push(type);
   return types.toSorted();
 }
-
-test('the plan of a manifest for hosts warns unless it has a BackupSchedule, as a generated one does', async () => {
-  await using _world = await startWorld();
-  const options = { name: 'hosts', kubernetesVersion: versions.kubernetes, controlPlaneMachineCount: 1, workerMachineCount: 0 };
-  const parsed = parseManifest(generateManifest({ ...options, infrastructure: 'ssh', controlPlaneEndpoint: { host: '192.0.2.10' } }));
-  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
-  const { backupSchedule: _schedule, ...without } = parsed.cluster;
-  const warning = expect.stringMatching(/has no backup schedule/);
-  expect((await planOf(env(), without)).warnings).toContainEqual(warning);
-  expect((await planOf(env(), parsed.cluster)).warnings ?? []).not.toContainEqual(warning);
-});

@@ -10,7 +10,7 @@ import {
   workflowInfo,
 } from '@temporalio/workflow';
 import type { createBackupScheduleActivities } from '../../activities/backup/backup-schedule-activities.ts';
-import { wantedSchedule } from '../../domain/backup/wanted-schedule.ts';
+import { isBackupExpected, wantedSchedule } from '../../domain/backup/wanted-schedule.ts';
 import { autoscale } from '../../domain/commands/autoscale.ts';
 import { maintenanceRetries } from '../../domain/commands/maintain.ts';
 import { beginScheduledPatch } from '../../domain/commands/patch.ts';
@@ -276,8 +276,8 @@ const { syncBackupSchedule } = proxyActivities<ReturnType<typeof createBackupSch
 });
 
 /**
- * Keeps Temporal's backup schedule equal to the one in the manifest, or else the one set by a command. Also restores it
- * if Temporal has lost it.
+ * Keeps Temporal's backup schedule equal to the wanted one, and restores it if Temporal has lost it. Has the first backup taken as soon as
+ * the cluster serves.
  */
 class BackupScheduleKeeper {
   readonly #inbox: ClusterInbox;
@@ -291,13 +291,14 @@ class BackupScheduleKeeper {
   async sync(): Promise<void> {
     const state = this.#inbox.current();
     const wanted = wantedSchedule(state);
-    const text = wanted === undefined ? undefined : JSON.stringify([wanted.source, wanted.schedule]);
+    const expected = isBackupExpected(state) ? { isBackupExpected: true } : {};
+    const text = wanted === undefined ? undefined : JSON.stringify([wanted.source, wanted.schedule, expected]);
     if (text === this.#known || state.phase === 'Deleting') return;
     const actor = wanted?.actor ?? currentOperation(state)?.actor ?? '';
     await syncBackupSchedule({
       cluster: state.identity,
       actor,
-      ...(wanted === undefined ? {} : { schedule: wanted.schedule, source: wanted.source }),
+      ...(wanted === undefined ? {} : { schedule: wanted.schedule, source: wanted.source, ...expected }),
     });
     this.#known = text;
   }

@@ -1,7 +1,7 @@
 import { ActivityFailure, ApplicationFailure, proxyActivities, workflowInfo } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import { defined } from '../../api/defined.ts';
-import { warnOfNoSchedule } from '../../domain/backup/wanted-schedule.ts';
+import { warnOfKeptSchedule } from '../../domain/backup/wanted-schedule.ts';
 import { changesOwnEncryption } from '../../domain/commands/check-storage.ts';
 import { refuse, type Accepted, type Decision } from '../../domain/commands/command.ts';
 import { decide } from '../../domain/commands/commands.ts';
@@ -73,7 +73,7 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
     ...(input.command === 'apply' ? warnOfKubeVersions(desired?.helmReleases) : []),
     ...(state !== undefined && decision.action === 'accept' ? await lookForRisks(state, decision.state, plan) : []),
     ...(input.command === 'apply' && decision.action === 'accept'
-      ? [...warnOfNoSchedule(decision.state), ...warnOfMirror(decision.state.desired)]
+      ? [...warnOfKeptSchedule(state ?? decision.state, decision.state), ...warnOfMirror(decision.state.desired)]
       : []),
   ];
   return warnings.length === 0 ? plan : { ...plan, warnings };
