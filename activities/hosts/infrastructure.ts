@@ -11,6 +11,7 @@ import type { HostSoftware } from './software.ts';
 import { untilCleanedUp } from '../provisioner/order-hosts.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import { createVirtualAddress } from './virtual-address.ts';
+import { describeLeft } from '../../domain/hosts/describe-left.ts';
 import { namedCarriers } from '../../domain/network/cluster-network.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
 
@@ -51,7 +52,10 @@ export function createHostInfrastructure(deps: {
       // Skips cleaning the hosts that a provisioner created, because the provisioner deletes them once the cluster is marked as deleted.
       await Promise.all(own.filter(({ host }) => host.ordered === undefined).map((entry) => release(entry, signal)));
       await untilCleanedUp(inventory, cluster, signal);
-      return { removed: own.map(({ host, claim }) => `host ${host.name} (${claim?.machine ?? 'endpoint'})`) };
+      return {
+        removed: own.map(({ host, claim }) => `host ${host.name} (${claim?.machine ?? 'endpoint'})`),
+        left: describeLeft(cluster, { hosts: await inventory.list(), pools: await inventory.pools.list() }),
+      };
     },
   };
 }

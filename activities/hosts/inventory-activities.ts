@@ -17,6 +17,7 @@ import { isBastion, type PoolState } from '../../domain/hosts/order.ts';
 import { HostInUseError } from './errors.ts';
 import { PoolInUseError } from '../provisioner/errors.ts';
 import { discardHost, removeUnknown } from '../provisioner/order-hosts.ts';
+import { forgetMachines, refuseBlindPool } from '../provisioner/see-machines.ts';
 import { admitReinstalled, giveUpReinstall, runReinstall } from './reinstall-host.ts';
 import { projectHosts, withComingHosts, type ComingHost, type HostTurn, type ProjectedHosts } from '../../domain/plan/project-hosts.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -130,9 +131,10 @@ export function createInventoryActivities(deps: {
 
     listPools: (_request: Record<string, never>): Promise<readonly PoolState[]> => inventory.pools.list(),
 
-    /** Saves host pools that the CLI has sent as encrypted JSON. Returns the names of the new and changed pools. */
+    /** Saves host pools that the CLI has sent as encrypted JSON. Returns the names of the new and changed pools. @throws PoolRefusedError */
     async savePools({ pools, dryRun }: { readonly pools: readonly string[]; readonly dryRun: boolean }): Promise<readonly string[]> {
       const read = pools.map((sealed): ProvisionedPool => JSON.parse(readSealedText(box.unseal(sealed, 'host-pool'))));
+      if (!dryRun) await Promise.all(read.map((pool) => refuseBlindPool(inventory, pool, cancellationSignal())));
       // The user cannot add ordered hosts again, so they get their pool's new jump host here.
       const orders = (await inventory.pools.list()).flatMap((pool) => pool.orders);
       const ofBastions = new Set(orders.filter((order) => isBastion(order) || order.isBehindBastion).map(({ id }) => id));
@@ -156,6 +158,8 @@ export function createInventoryActivities(deps: {
       });
       return (await Promise.all(saved)).flat();
     },
+
+    forgetPoolMachines: ({ name }: { readonly name: string }): Promise<boolean> => forgetMachines(inventory, name),
 
     /** Forgets a pool's provisioner and its secrets. Returns false if the store has no such pool. @throws PoolInUseError */
     async removePool({ name }: { readonly name: string }): Promise<boolean> {

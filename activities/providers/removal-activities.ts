@@ -194,9 +194,11 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
       }
     },
 
-    async deleteInfrastructure(request: { cluster: ClusterIdentity }): Promise<{ readonly removed: readonly string[] }> {
+    async deleteInfrastructure(request: {
+      cluster: ClusterIdentity;
+    }): Promise<{ readonly removed: readonly string[]; readonly left: readonly string[] }> {
       runner.forget(request.cluster.uid);
-      return provider.deleteCluster(request.cluster, cancellationSignal());
+      return { left: [], ...(await provider.deleteCluster(request.cluster, cancellationSignal())) };
     },
   });
 }

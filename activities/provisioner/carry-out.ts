@@ -6,14 +6,16 @@ import { writeSeconds } from '../../api/validation/durations.ts';
 import type { PoolTask } from '../../domain/hosts/decide-orders.ts';
 import { renderUserData } from '../../domain/hosts/first-contact.ts';
 import { removalOf } from '../../domain/hosts/host-state.ts';
-import { isOrderOf, preparationHash, removalOrder } from '../../domain/hosts/order.ts';
-import type { ListedMachine, Order, PoolState, PoolUse, FailedCall } from '../../domain/hosts/order.ts';
+import { judgeListing } from '../../domain/hosts/judge-listing.ts';
+import { preparationHash, removalOrder } from '../../domain/hosts/order.ts';
+import type { Order, PoolState, PoolUse, FailedCall } from '../../domain/hosts/order.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Inventory } from '../hosts/inventory.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import { admitMachine } from './admit-machine.ts';
 import { callProvisioner } from './call-provisioner.ts';
-import { ProvisionerError } from './errors.ts';
+import { BlindPoolError, ProvisionerError } from './errors.ts';
+import { about, findRunning, listOfCluster, listOfPool } from './see-machines.ts';
 
 /** Dependencies for creating and removing the machines of one provisioner's pool. */
 export type PoolContext = {
@@ -61,14 +63,15 @@ export async function compareWithCloud(context: PoolContext): Promise<string> {
   const { inventory, pool, state, signal, now } = context;
   const at = now();
   try {
-    const machines: ListedMachine[] = (await callProvisioner(pool, { kind: 'ListRequest', ...about(context, {}) }, signal)).machines;
-    for (const { cluster, installation = context.installation } of state.uses) {
-      if (installation !== context.installation) machines.push(...(await listOfCluster(pool, { cluster, installation }, signal)));
-    }
+    const machines = await listOfPool(inventory, context, signal);
     // Reads the pool's ordered machines again, because they may have changed during the provisioner's listing. A machine that appears in
     // either read counts as ordered.
     const after = (await inventory.pools.list()).find(({ name }) => name === pool.name);
     if (after === undefined) return 'the pool is removed';
+    // Only a machine that existed throughout the listing must be in it.
+    const lasting = state.orders.filter(({ id }) => after.orders.some((order) => order.id === id && order.machine !== undefined));
+    const [blindness] = judgeListing({ ...after, savedAt: state.savedAt, orders: lasting }, machines, now()).reasons;
+    if (blindness !== undefined) throw new BlindPoolError(blindness);
     const known = new Set([...state.orders, ...after.orders].map(({ id }) => id));
     const listed = new Set(machines.map(({ order }) => order));
     await inventory.pools.saveListing(pool.name, {
@@ -79,26 +82,46 @@ export async function compareWithCloud(context: PoolContext): Promise<string> {
     return `machines: ${machines.length}`;
   } catch (error) {
     if (!(error instanceof ProvisionerError)) throw error;
-    await inventory.pools.saveListing(pool.name, { at, unknown: state.listing?.unknown ?? [], missing: [], failure: error.message });
+    const isBlind = error instanceof BlindPoolError || state.listing?.isBlind;
+    await inventory.pools.saveListing(pool.name, {
+      at,
+      unknown: state.listing?.unknown ?? [],
+      missing: [],
+      failure: error.message,
+      ...defined({ isBlind }),
+    });
     throw error;
   }
 }
 
-/**
- * Lists the machines of one cluster. Also checks their names, because a provisioner may ignore the cluster's tag in a ListRequest, and
- * callers delete machines that have no order. @throws ProvisionerError
- */
-export async function listOfCluster(
-  pool: ProvisionedPool,
-  { cluster, installation }: { readonly cluster: ClusterIdentity; readonly installation: string },
-  signal: AbortSignal,
-): Promise<readonly ListedMachine[]> {
-  const { machines } = await callProvisioner(pool, { kind: 'ListRequest', ...about({ installation, pool }, { cluster }) }, signal);
-  return machines.filter(({ order }) => isOrderOf(cluster, order)).map((machine) => ({ ...machine, cluster }));
+/** Lists again if the last listing has found none of the pool's machines. @throws BlindPoolError */
+async function requireSight(context: PoolContext): Promise<void> {
+  if (context.state.listing?.isBlind) await compareWithCloud(context);
+}
+
+/** Deletes an order's machine, and checks that it is gone, because a DeleteRequest also succeeds if it finds nothing. @throws ProvisionerError */
+async function deleteMachine(order: Order, context: PoolContext): Promise<void> {
+  const { inventory, pool, state, signal, now } = context;
+  const request = about(context, { order });
+  const isListed = async (): Promise<boolean> =>
+    (await callProvisioner(pool, { kind: 'ListRequest', ...request }, signal)).machines.some((machine) => machine.order === order.id);
+  const what = `pool ${pool.name}: machine ${order.id}${order.machine === undefined ? '' : ` (ID ${order.machine.id})`}`;
+  if (order.machine === undefined) await requireSight(context);
+  else if (await isListed()) await inventory.pools.noteSeen(pool.name, { at: now(), savedAt: state.savedAt });
+  else {
+    await compareWithCloud(context);
+    const [running] = await findRunning(inventory, [order]);
+    if (running !== undefined) {
+      throw new ProvisionerError(`${what} is not found by its tags, but still answers at ${running.address}. Delete it in the cloud`);
+    }
+  }
+  await callProvisioner(pool, { kind: 'DeleteRequest', ...request, order: order.id }, signal);
+  if (await isListed()) throw new ProvisionerError(`${what} is still listed after its DeleteRequest`);
 }
 
 async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolContext): Outcome {
   const { inventory, pool, signal } = context;
+  await requireSight(context);
   const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context) };
   const wanted = (await context.records.load(cluster.uid))?.desired.endpoint;
   const endpoint = wanted?.ordered?.pool === pool.name ? { port: wanted.port } : undefined;
@@ -124,6 +147,8 @@ async function cleanUp({ cluster, prepared, installation }: PoolUse, context: Po
   const left = installation === undefined ? [] : await listOfCluster(pool, { cluster, installation }, signal);
   const removals = [...new Set((await inventory.pools.withoutReleased(left)).map(({ order }) => order))].map(removalOrder);
   if (removals.length > 0) return inventory.pools.ensureOrders(pool.name, cluster, removals);
+  // The deletion of the cluster names the machines that this listing finds without an order.
+  await compareWithCloud(context);
   const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context), shared: prepared?.shared ?? {} };
   await callProvisioner(pool, { kind: 'CleanUpRequest', ...request }, signal);
   await inventory.pools.removeUse(pool.name, cluster.uid);
@@ -132,6 +157,7 @@ async function cleanUp({ cluster, prepared, installation }: PoolUse, context: Po
 async function create(order: Order, context: PoolContext): Outcome {
   const { inventory, pool, signal, now } = context;
   const { cluster, spec, setback } = order;
+  await requireSight(context);
   const { login, firstHostKey } = await inventory.pools.ensureKeys(order);
   const answer = await callProvisioner(
     pool,
@@ -196,11 +222,11 @@ async function retire({ setback: _setback, ...order }: Order, { inventory, recor
 }
 
 async function remove(order: Order, context: PoolContext): Promise<void> {
-  const { inventory, pool, signal, now } = context;
+  const { inventory, pool, now } = context;
   const { machine: _machine, ...rest } = order;
   const since = now();
   try {
-    await callProvisioner(pool, { kind: 'DeleteRequest', ...about(context, { order }), order: order.id }, signal);
+    await deleteMachine(order, context);
   } catch (error) {
     // If the deletion fails, marks the machine as leaving, so that the cluster can order a replacement while Slipway retries.
     const before = order.phase === 'leaving' ? order.setback : undefined;
@@ -244,18 +270,6 @@ function refusedSetback(refusal: ProvisionerRefusal, before: FailedCall | undefi
 
 function describeRefusal({ reason, message }: ProvisionerRefusal): string {
   return `${reason === 'NoCapacity' ? 'no capacity' : 'quota exceeded'}: ${message}`;
-}
-
-/** Returns the pool's parameters and Slipway's tags for a request to the provisioner. */
-function about(
-  { installation, pool }: Pick<PoolContext, 'installation' | 'pool'>,
-  { cluster, order }: { readonly cluster?: ClusterIdentity; readonly order?: Order },
-) {
-  const tags = { 'slipway-installation': installation, 'slipway-pool': pool.name };
-  return {
-    parameters: pool.provisioner.parameters,
-    tags: { ...tags, ...defined({ 'slipway-cluster': cluster?.uid, 'slipway-order': order?.id }) },
-  };
 }
 
 async function describeCluster({ name, uid }: ClusterIdentity, { records }: PoolContext) {

@@ -5,6 +5,14 @@ export class ProvisionerError extends Error {
   override readonly name = 'ProvisionerError';
 }
 
+/** A provisioner lists none of the machines that it has made. */
+export class BlindPoolError extends ProvisionerError {}
+
+/** A change of a pool would make Slipway lose track of machines. */
+export class PoolRefusedError extends FinalError {
+  override readonly name = 'PoolRefusedError';
+}
+
 /** A provisioner is still creating hosts for the Machines. The cluster workflow waits and tries again. */
 export class HostsOrderedError extends FinalError {
   override readonly name = 'HostsOrderedError';

@@ -83,6 +83,8 @@ export function createPools({ store, box, now, onSaved }: Deps) {
   };
 
   return {
+    /** Value of the tag slipway-installation, except for recovered clusters. */
+    installation: store.id,
     /** Lists the store keys of all host pools. The list changes whenever a pool is added or a machine is ordered. */
     listKeys,
     async list(): Promise<readonly PoolState[]> {
@@ -93,12 +95,24 @@ export function createPools({ store, box, now, onSaved }: Deps) {
           .filter((each) => each !== undefined)
           .map(async ({ savedAt, pool: { name, provisioner } }): Promise<PoolState> => {
             const { parameters, bastion, minMachines, maxMachines, idleTimeoutMs } = provisioner;
-            const [orders, uses, listing] = await Promise.all([
+            const [orders, uses, listing, seen, gone] = await Promise.all([
               getAll<Order>(keys, `pools/${name}/orders/`),
               getAll<PoolUse>(keys, `pools/${name}/uses/`),
               get<PoolListing>(`pools/${name}/listing.json`),
+              get<PoolState['seen']>(`pools/${name}/seen.json`),
+              get<PoolState['gone']>(goneKey(name)),
             ]);
-            return { name, savedAt, parameters, minMachines, maxMachines, idleTimeoutMs, orders, uses, ...defined({ bastion, listing }) };
+            return {
+              name,
+              savedAt,
+              parameters,
+              minMachines,
+              maxMachines,
+              idleTimeoutMs,
+              orders,
+              uses,
+              ...defined({ bastion, listing, seen, gone }),
+            };
           }),
       );
     },
@@ -119,6 +133,11 @@ export function createPools({ store, box, now, onSaved }: Deps) {
     },
     remove: (name: string): Promise<void> => deleteAll(`pools/${name}/`),
     saveListing: (pool: string, listing: PoolListing): Promise<void> => put(`pools/${pool}/listing.json`, listing),
+    noteSeen: (pool: string, seen: NonNullable<PoolState['seen']>): Promise<void> => put(`pools/${pool}/seen.json`, seen),
+    async noteGone(pool: string, orders: readonly string[], savedAt?: number): Promise<void> {
+      const before = await get<PoolState['gone']>(goneKey(pool));
+      await put(goneKey(pool), { ...before, orders: [...new Set([...(before?.orders ?? []), ...orders])], ...defined({ savedAt }) });
+    },
 
     addOrders,
     /** Stores those of the orders whose IDs the pool does not have yet. */
@@ -173,6 +192,10 @@ function isSecret(key: string): boolean {
 
 function poolKey(name: string): string {
   return `pools/${name}/pool`;
+}
+
+function goneKey(name: string): string {
+  return `pools/${name}/gone.json`;
 }
 
 function orderKey({ pool, slot }: Order): string {

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../../api/defined.ts';
 import type { ProvisionedPool, JumpLogin } from '../../api/host-pool.ts';
 import type { BackupOrder, BackupPool, BackupHost } from '../../domain/backup/backup-manifest.ts';
+import { describeBlindness } from '../../domain/hosts/judge-listing.ts';
 import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import { isBastion, removalOrder, type NewStoredOrder } from '../../domain/hosts/order.ts';
 import { decideRestoredOrder, hasLostMachine, withCurrentHash } from '../../domain/recovery/restore-orders.ts';
@@ -13,10 +14,10 @@ import { cleanHost } from '../hosts/clean-host.ts';
 import type { HostDeps } from '../hosts/inventory.ts';
 import { readNodeName } from '../recovery/restore-hosts.ts';
 import type { Store } from '../seams/store.ts';
-import { listOfCluster } from './carry-out.ts';
 import { NotProvisionedError, ProvisionerError } from './errors.ts';
 import { lead } from '../store/lead.ts';
 import { discardHost } from './order-hosts.ts';
+import { listOfCluster, showsItsKey } from './see-machines.ts';
 
 export type RestoreDeps = HostDeps & { readonly store: Store };
 type Context = HostDeps & { readonly cluster: ClusterIdentity; readonly signal: AbortSignal };
@@ -66,6 +67,8 @@ async function restore(context: Context, { pools, machines, loadBalancer, isRunn
     if ((await inventory.pools.load(pool.name)) === undefined) await inventory.probes.save({ pool: pool.name, probes });
     await inventory.pools.add(pool);
     await inventory.pools.saveUse(pool.name, { ...use, isRestoring: true });
+    const ids = orders.map(({ order }) => order.id);
+    if (listed.size === 0 && !isRunning) await inventory.pools.noteGone(pool.name, ids);
     const states = await inventory.pools.list();
     const stored = new Set(states.flatMap((state) => state.orders.map(({ id }) => id)));
     const left = orders.filter(({ order }) => !stored.has(order.id)).map((each) => withCurrentHash(each, machines, states));
@@ -111,10 +114,33 @@ async function findMachines({ inventory, cluster, signal }: Context, saved: Back
     );
   const listed = await list(pool);
   if (listed instanceof ProvisionerError) throw refuse(listed.message);
+  if (listed.size > 0) return listed;
+  const made = saved.orders.filter((each) => decideRestoredOrder(each, true).action !== 'delete');
   // A pool of the same name may belong to another cloud or project. If the backup's pool fails, its credentials have probably expired.
-  const before = listed.size > 0 || isDeepStrictEqual(pool, saved.pool) ? listed : await list(saved.pool);
-  if (before instanceof ProvisionerError || before.size === listed.size) return listed;
-  throw refuse(`pool ${pool.name} of this installation finds none of the machines that the backup's pool finds (${before.size})`);
+  const before = isDeepStrictEqual(pool, saved.pool) ? listed : await list(saved.pool);
+  if (!(before instanceof ProvisionerError) && before.size > 0) {
+    throw refuse(`pool ${pool.name} of this installation finds none of the machines that the backup's pool finds (${before.size})`);
+  }
+  const bastion = saved.orders.find(({ order }) => isBastion(order));
+  await settleAll(
+    made.map(async (each) => {
+      const [host, login] = [each.entry?.host, jumpOf(each, bastion, pool)];
+      if (host === undefined || !(await showsItsKey(host, login && inventory.jumpHosts.through(login)))) return;
+      throw refuse(
+        `pool ${pool.name} finds none of the cluster's machines, although ${host.name} answers at ${host.address}, so its credential may be of another project`,
+      );
+    }),
+  );
+  // Silent machines may only be switched off. They count as gone if the credential that made them, or their owner, says so.
+  const state = (await inventory.pools.list()).find(({ name }) => name === pool.name);
+  const isAgreed = state !== undefined && state.gone?.savedAt === state.savedAt;
+  if (made.length === 0 || !(before instanceof ProvisionerError) || isAgreed) return listed;
+  throw refuse(
+    describeBlindness(
+      pool.name,
+      made.map(({ order }) => order.id),
+    ),
+  );
 }
 
 /** Puts an ordered machine back into the inventory, unless it has to go. Returns its order for the store. */

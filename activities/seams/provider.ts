@@ -19,8 +19,14 @@ export type Infrastructure = {
   readonly endpoint: Endpoint;
   readonly addresses: Addresses;
   readonly images: Images;
-  /** Removes everything that the provider created or claimed for this cluster UID. Returns the names of what it removed. */
-  readonly deleteCluster: (cluster: ClusterIdentity, signal: AbortSignal) => Promise<{ readonly removed: readonly string[] }>;
+  /**
+   * Removes everything that the provider created or claimed for this cluster UID. Returns the names of what it removed, and a sentence for
+   * each thing that is left.
+   */
+  readonly deleteCluster: (
+    cluster: ClusterIdentity,
+    signal: AbortSignal,
+  ) => Promise<{ readonly removed: readonly string[]; readonly left?: readonly string[] }>;
 };
 
 /**

@@ -176,6 +176,17 @@ function registerUse(command: Command): void {
     .argument(...host)
     .option(...reasonFlag)
     .action(async (name: string) => (await import('../hosts/change-host.ts')).removeHost(name));
+  command
+    .command('forget')
+    .summary('say that you have deleted all machines of a pool yourself')
+    .description(
+      "Lets a pool go on whose provisioner finds none of its machines. Until then, Slipway takes the pool's credential for that of another\n" +
+        'project, and makes and deletes nothing. Refused while one of the machines answers.',
+    )
+    .argument('<pool/name>', 'a pool with a provisioner')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .option(...reasonFlag)
+    .action(async (pool: string, flags: { readonly yes?: true }) => (await import('../hosts/change-host.ts')).forgetMachines(pool, flags));
 }
 
 function registerPatch(command: Command): void {

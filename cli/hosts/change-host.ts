@@ -4,6 +4,7 @@ import { askInventory } from '../../client/hosts/ask-inventory.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { parseHost, requireName } from '../arguments/resources.ts';
 import { replaceMachine } from '../change/replace-machine.ts';
+import { confirmOrRefuse } from '../confirm.ts';
 import type { FollowFlags, DataLossFlags } from '../flags.ts';
 import { renderNext } from '../render/next.ts';
 import { writeStory } from '../terminal.ts';
@@ -37,13 +38,27 @@ export async function removeHost(argument: string): Promise<void> {
 }
 
 async function removePool(name: string): Promise<void> {
-  if (!(await withTemporal((session) => askInventory(session, 'removePool', { name })))) {
-    throw new NotFoundError({
-      what: `there is no pool "${name}" with a provisioner`,
-      next: ['slipway host list -o yaml   (lists the pools)'],
-    });
-  }
+  if (!(await withTemporal((session) => askInventory(session, 'removePool', { name })))) throw noSuchPool(name);
   writeStory(`the provisioner of pool ${name} and its stored secrets were removed`);
+}
+
+export async function forgetMachines(argument: string, { yes }: { readonly yes?: true }): Promise<void> {
+  const name = requireName(argument.replace(/^pool\//, ''));
+  const isAgreed = await confirmOrRefuse({
+    yes,
+    question: `Have you deleted all machines of pool ${name}? You would go on paying for any that are left.`,
+    what: `this makes Slipway take all machines of pool ${name} for deleted`,
+  });
+  if (!isAgreed) return writeStory('nothing was changed');
+  if (!(await withTemporal((session) => askInventory(session, 'forgetPoolMachines', { name })))) throw noSuchPool(name);
+  writeStory(`the machines that pool ${name} does not find count as deleted now`);
+}
+
+function noSuchPool(name: string): NotFoundError {
+  return new NotFoundError({
+    what: `there is no pool "${name}" with a provisioner`,
+    next: ['slipway host list -o yaml   (lists the pools)'],
+  });
 }
 
 /**

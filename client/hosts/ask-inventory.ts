@@ -15,6 +15,7 @@ const questions = {
   savePools: { idPrefix: 'inventory/save-pools', unchanged: 'no cluster was changed' },
   saveProbes: { idPrefix: 'inventory/save-probes', unchanged: 'no cluster was changed' },
   removePool: { idPrefix: 'inventory/remove-pool', unchanged: 'nothing was changed' },
+  forgetPoolMachines: { idPrefix: 'inventory/forget-machines', unchanged: 'nothing was changed' },
   removeHost: { idPrefix: 'inventory/remove', unchanged: 'nothing was changed' },
 };
 

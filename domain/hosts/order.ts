@@ -98,6 +98,8 @@ export type PoolListing = {
   /** IDs of ready orders whose machine the provisioner did not list. */
   readonly missing: readonly string[];
   readonly failure?: string;
+  /** Set if the provisioner has listed none of the pool's machines. Until it does, the pool makes and deletes nothing. */
+  readonly isBlind?: true;
 };
 
 /** A host pool and its ordered machines. Omits the provisioner's command and environment, so that it is safe in Temporal's histories. */
@@ -108,6 +110,10 @@ export type PoolState = Pick<Provisioner, 'parameters' | 'bastion' | 'minMachine
   readonly orders: readonly Order[];
   readonly uses: readonly PoolUse[];
   readonly listing?: PoolListing;
+  /** When the provisioner last found a machine that Slipway was about to delete, and the pool's `savedAt` then. */
+  readonly seen?: { readonly at: number; readonly savedAt: number };
+  /** Orders whose machines count as deleted without proof. `savedAt` is the pool's when its owner last said so. */
+  readonly gone?: { readonly orders: readonly string[]; readonly savedAt?: number };
 };
 
 type Need = Omit<HostRequest, 'machine'>;

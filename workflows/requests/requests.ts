@@ -80,7 +80,7 @@ export async function checkSource(input: Parameters<Requests['checkSource']>[0])
 }
 
 export const { listHosts, cordonHost, removeHost, listPools, savePools, removePool } = answering;
-export const { saveProbes } = answering;
+export const { saveProbes, forgetPoolMachines } = answering;
 export const { checkHosts, continueAll } = surveying;
 export const { listUnmanaged } = answering;
 

@@ -102,7 +102,9 @@ test('a host that runs another Node gets no Machine, and is neither installed an
     infrastructure.machines.ensure({ ...machine, ...place, role: 'worker', owner: 'md', version: 'v1.34.4' }, signal),
   ).rejects.toThrow('Node db-1 on host one is not Machine demo-md-0-x');
   expect(await infrastructure.machines.setHostAside?.({ ...machine, hostFate: 'reinstall' }, signal)).toBeUndefined();
-  await infrastructure.deleteCluster(cluster, signal);
+  expect((await infrastructure.deleteCluster(cluster, signal)).left).toEqual([
+    expect.stringMatching(/^host one is in quarantine: Node db-1/),
+  ]);
   expect([await host.cleaned(), (await state()).state]).toEqual([0, 'quarantined']);
 });
 

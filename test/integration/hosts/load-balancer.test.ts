@@ -140,7 +140,10 @@ test("after the cluster was deleted, its load balancer's hosts are free, and one
   const { endpoint, deleteCluster, inventory, hosts, claims } = await start();
   await endpoint.ensure(request, signal);
   hosts.get('lb-2').left = 'the address 10.0.0.100';
-  expect(await deleteCluster(cluster, signal)).toEqual({ removed: ['host lb-1 (endpoint)', 'host lb-2 (endpoint)'] });
+  expect(await deleteCluster(cluster, signal)).toEqual({
+    removed: ['host lb-1 (endpoint)', 'host lb-2 (endpoint)'],
+    left: ['host lb-2 is in quarantine: the host could not be cleaned: it still has the address 10.0.0.100'],
+  });
   expect([await claims(), hosts.get('lb-1').log.at(-1)]).toEqual([{}, 'remove']);
   expect((await inventory.find('lb-1')).host.quarantined).toBeUndefined();
   expect((await inventory.find('lb-2')).host.quarantined?.reason).toBe(

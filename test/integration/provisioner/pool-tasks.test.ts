@@ -1,6 +1,7 @@
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
+import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
 import { admitMachine } from '../../../activities/provisioner/admit-machine.ts';
 import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
 import { untilOlderWorkersStop } from '../../../activities/provisioner/older-workers.ts';
@@ -8,10 +9,12 @@ import { lead } from '../../../activities/store/lead.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import type { Provisioner } from '../../../api/host-pool.ts';
+import { sealText } from '../../../api/secrets/sealed-text.ts';
 import { viewPool } from '../../../cli/views/pool-view.ts';
 import { removalOrder } from '../../../domain/hosts/order.ts';
 import { wholeCluster } from '../../unit/domain/rollout/support/rolling.ts';
 import { lendHost } from '../hosts/support/lent-host.ts';
+import { noSoftware } from '../hosts/support/no-software.ts';
 import { openInventory } from '../hosts/support/open-inventory.ts';
 import { serverOfTest } from '../ssh/connect.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
@@ -24,7 +27,7 @@ const patient = { timeout: 20_000, interval: 20 };
 
 /** Opens a store and a fake cloud. Every machine answers SSH with a host key that Slipway has not made. */
 async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredCluster, 'endpoint'> = {}) {
-  const [{ inventory, folder, run }, cloud, { port }] = await Promise.all([openInventory(), temporaryDirectory(), lendHost()]);
+  const [{ inventory, runner, box, folder, run }, cloud, { port }] = await Promise.all([openInventory(), temporaryDirectory(), lendHost()]);
   await mkdir(`${cloud}/machines`);
   const env = Object.entries({ CLOUD: cloud, PORT: String(port) }).map(([name, value]) => ({ name, value }));
   const world = { isDeleted: false, skippedMs: 0 };
@@ -66,6 +69,33 @@ async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredClu
     machines: () => readdir(`${cloud}/machines`),
     calls: async () => (await readFile(`${cloud}/calls`, 'utf8')).trim().split('\n'),
     view: async () => (await inventory.pools.list()).map((pool) => viewPool(pool, []))[0],
+    /** Stores the pool as `slipway host import` does. */
+    import: (other: Partial<Provisioner>) => {
+      const pools = [sealText(box.publicKey, JSON.stringify(poolOf(fileCloud, { env, ...other })), 'host-pool')];
+      return run((activities) => activities.savePools({ pools, dryRun: false }));
+    },
+    /** Adds a machine that a Machine uses. */
+    addMachine: async (id: string) => {
+      const lent = await lendHost();
+      const [address, spec] = ['127.0.0.1', { hash: '', role: 'worker', parameters: {} }] as const;
+      const ordered = { spec: '', cluster: cluster.name, machineId: 'i-1', since: 0, nodeLabels: {} };
+      const login = { address, port: lent.port, user: 'admin', hostKey: lent.hostKey.publicKey };
+      await writeFile(`${cloud}/machines/${id}`, '');
+      await inventory.save({ name: id, pool: 'cloud', labels: {}, ...login, ordered }, lent.clientKey.privateKey);
+      await inventory.claim(id, { cluster, machine: id });
+      await inventory.pools.ensureOrders('cloud', cluster, [
+        { id, spec, phase: 'ready', machine: { id: 'i-1', address, port: lent.port, at: 0 } },
+      ]);
+      await inventory.pools.addUse('cloud', cluster);
+      return lent;
+    },
+    delete: () => {
+      world.isDeleted = true;
+      return createHostInfrastructure({ inventory, runner, host: 'local', software: noSoftware, ...records }).deleteCluster(
+        cluster,
+        signal,
+      );
+    },
     cleanedUp: () => untilCleanedUp(inventory, cluster, signal),
   };
 }
@@ -85,7 +115,7 @@ test('a provisioner that is killed while it creates a machine gets the same requ
   await cloud.cleanedUp();
   expect(await cloud.machines()).toEqual([]);
   expect([...new Set(await cloud.calls())]).toEqual(['PrepareRequest', 'CreateRequest', 'DeleteRequest', 'CleanUpRequest']);
-  expect(await cloud.inventory.pools.listKeys()).toEqual(['pools/cloud/listing.json', 'pools/cloud/pool']);
+  expect(await cloud.inventory.pools.listKeys()).toEqual(['pools/cloud/listing.json', 'pools/cloud/pool', 'pools/cloud/seen.json']);
 });
 
 test("a new cluster's machines wait for its bastion and report its failure, and deleting the cluster removes it", async () => {
@@ -193,4 +223,54 @@ test("a provisioner creates a cluster's machines, including those for its load b
   await expect.poll(cloud.machines, patient).toHaveLength(3);
   const [pool] = await cloud.inventory.pools.list();
   expect(pool?.orders.map(({ spec }) => spec.role).toSorted()).toEqual(['load-balancer', 'load-balancer', 'worker']);
+});
+
+const [first, second] = [`${cluster.name}-a`, `${cluster.name}-b`];
+
+test("a changed pool that finds none of the pool's machines is not stored", async () => {
+  const [cloud, otherProject] = await Promise.all([openCloud(), temporaryDirectory()]);
+  await mkdir(`${otherProject}/machines`);
+  await cloud.import({});
+  await cloud.addMachine(first);
+  const stored = await cloud.inventory.pools.load('cloud');
+  await expect(cloud.import({ env: [{ name: 'CLOUD', value: otherProject }] })).rejects.toThrow(`finds none of its machines (${first})`);
+  expect(await cloud.inventory.pools.load('cloud')).toEqual(stored);
+  expect(await cloud.import({ maxMachines: 3 })).toEqual(['cloud']);
+});
+
+test('a pool that finds none of its machines makes and forgets none, until they are silent and their owner says that they are gone', async () => {
+  const cloud = await openCloud();
+  const lent = await cloud.addMachine(first);
+  await Promise.all([cloud.remove(`machines/${first}`), cloud.write('calls')]);
+  await cloud.start();
+  await expect.poll(cloud.view, patient).toMatchObject({ problems: [expect.stringContaining('slipway host forget pool/cloud')] });
+  await expect.poll(() => cloud.claim(1), patient).toMatch(/^NotProvisionedError: pool cloud finds none/);
+  await expect(cloud.delete()).rejects.toThrow('finds none of its machines');
+  expect([await cloud.calls(), await cloud.inventory.list()]).toMatchObject([[''], [{ host: { name: first } }]]);
+
+  const forget = () => cloud.run((activities) => activities.forgetPoolMachines({ name: 'cloud' }));
+  await expect(forget()).rejects.toThrow(`machine ${first} of pool cloud still answers`);
+  await lent.leave();
+  await forget();
+  cloud.world.skippedMs = 60_000;
+  expect((await cloud.delete()).left).toEqual([expect.stringContaining(`pool cloud has not found ${first}`)]);
+});
+
+test('a deletion names a machine that has lost its tags and still answers, and one without an order', async () => {
+  const cloud = await openCloud();
+  const [lent] = [await cloud.addMachine(first), await cloud.addMachine(second)];
+  await Promise.all([cloud.remove(`machines/${first}`), cloud.write(`machines/${cluster.name}-stray`)]);
+  await cloud.start();
+  await expect(cloud.delete()).rejects.toThrow(`machine ${first} (ID i-1) is not found by its tags, but still answers`);
+  await lent.leave();
+  cloud.world.skippedMs = 60_000;
+  expect((await cloud.delete()).left).toEqual([expect.stringContaining(`slipway host remove ${cluster.name}-stray`)]);
+});
+
+test('a machine that is still listed after its DeleteRequest is not forgotten', async () => {
+  const cloud = await openCloud();
+  await cloud.addMachine(first);
+  await cloud.write('DeleteRequest', `answer '"DeleteAnswer"'`);
+  await cloud.start();
+  await expect(cloud.delete()).rejects.toThrow('is still listed after its DeleteRequest');
 });

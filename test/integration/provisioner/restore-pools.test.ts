@@ -263,6 +263,20 @@ test("a recovery changes nothing until a pool finds the cluster's servers, and n
   expect([await next.inventory.pools.load('cloud'), await next.orders()]).toEqual([renewed, ['prod-a ready']]);
 });
 
+test('a recovery with a new credential that finds nothing stops while a machine answers, and until the owner says that all are gone', async () => {
+  const [cloud, elsewhere, next] = await Promise.all([openCloud(), openCloud(), openNew()]);
+  const plane = await cloud.addHost('prod-a', 'control-plane');
+  const backup = await cloud.backUp();
+  await writeFile(`${cloud.folder}/token`, 'renewed');
+  await next.inventory.pools.save(elsewhere.pool());
+  await expect(next.restore(backup)).rejects.toThrow('although prod-a answers');
+  await plane.leave();
+  await expect(next.restore(backup)).rejects.toThrow('slipway host forget pool/cloud');
+  await next.run((activities) => activities.forgetPoolMachines({ name: 'cloud' }));
+  await next.restore(backup);
+  expect(await next.orders()).toEqual(['prod-a leaving']);
+});
+
 test('a host that does not answer keeps its Machine, and an idle one that cannot be cleaned is deleted', async () => {
   const [cloud, next] = await Promise.all([openCloud(), openNew()]);
   const lent = [await cloud.addHost('prod-a', 'control-plane'), await cloud.addHost('prod-b', 'worker'), await cloud.addHost('prod-c')];

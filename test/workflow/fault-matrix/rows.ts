@@ -251,6 +251,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   listPools: asked,
   savePools: lent,
   removePool: lent,
+  forgetPoolMachines: lent,
   saveProbes: lent,
   makeTrialMachine: asked,
   removeTrialMachine: asked,
