@@ -81,7 +81,7 @@ export default {
     forbid('config-sees-api', 'The CLI, the worker and set-up all read it.', { path: '^config/' }, only('config/', ['api/'])),
     forbid(
       'setup-is-plain-javascript',
-      'Set-up runs on Node.js 20, before any package is installed.',
+      'Set-up runs before any package is installed.',
       { path: '^setup/' },
       only('setup/', ['config/', 'api/[a-z-]+\\.mjs']),
     ),

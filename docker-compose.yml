@@ -47,15 +47,14 @@ x-slipway: &slipway
   context: .
   # Builds the same dist/ as the npm package, so that the worker needs no writable code folder and starts without bundling.
   dockerfile_inline: |
-    FROM node:24-bookworm-slim AS build
+    FROM node:26-bookworm-slim AS build
     WORKDIR /opt/slipway
     COPY package.json package-lock.json ./
     RUN npm install --ignore-scripts --no-save --no-audit --no-fund
     COPY . .
     RUN npm exec --call 'node packaging/build.mjs' && npm prune --omit=dev --ignore-scripts --no-save --no-audit --no-fund
-    RUN rm -rf node_modules/node-linux-* node_modules/.bin/node
 
-    FROM node:24-bookworm-slim
+    FROM node:26-bookworm-slim
     # ping is for probes. helm needs the certificate authorities, whereas Node.js brings its own.
     # The second line has the programs that the built-in provisioners run.
     RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates iputils-ping \

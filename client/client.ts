@@ -1,5 +1,6 @@
 import { defined } from '../api/defined.ts';
 import type { RenderTemplates } from '../api/go-template.ts';
+import { describeOldNode } from '../api/node-version.mjs';
 import { describeProblem } from '../api/read/manifest-problem.ts';
 import { parseFiles } from '../api/read/parse-files.ts';
 import { currentOperation } from '../domain/state/cluster-state.ts';
@@ -24,9 +25,8 @@ import { openSession, type TemporalSession, closeSession } from './temporal/sess
 import { resolveTarget } from './temporal/target.ts';
 
 export async function connect(): Promise<Slipway> {
-  if (Number.parseInt(process.versions.node) < 24) {
-    throw new SetupError({ what: `Slipway's client needs Node.js 24, and this is ${process.version}` });
-  }
+  const oldNode = describeOldNode();
+  if (oldNode !== undefined) throw new SetupError({ what: oldNode });
   return createClient(await openSession(resolveTarget()));
 }
 

@@ -1,5 +1,5 @@
 // @ts-check
-/** HTTP downloads with proxy, redirects and retries. Node.js 20's fetch ignores proxies, and no library is installed yet (ADR 45). */
+/** HTTP downloads with proxy, redirects and retries. Node's own proxy support ignores networks in no_proxy (ADR 45). */
 import http from 'node:http';
 import https from 'node:https';
 import { isIP } from 'node:net';

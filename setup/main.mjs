@@ -1,7 +1,6 @@
 #!/usr/bin/env node
 // @ts-check
-// Prepares a host for Slipway. Runs on Node 20 before any package is installed, so it is plain JavaScript without
-// dependencies.
+// Prepares a host for Slipway. Runs before any package is installed, so it has no dependencies.
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseSetupArguments, usage } from './arguments.mjs';

@@ -31,8 +31,6 @@ export async function packagesPresent(checkout) {
   if (!isCheckout) return true;
   const installed = join(checkout, 'node_modules', '.package-lock.json');
   if (!existsSync(installed)) return false;
-  // If this host's Node is older than 24, the optional npm package that provides Node 24 must be installed too.
-  if (Number.parseInt(process.versions.node, 10) < 24 && !existsSync(join(checkout, 'node_modules', '.bin', 'node'))) return false;
   const [locked, found] = await Promise.all(
     [join(checkout, 'package-lock.json'), installed].map(async (path) => JSON.parse(await readFile(path, 'utf8'))),
   );

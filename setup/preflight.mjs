@@ -3,11 +3,11 @@
 import { existsSync } from 'node:fs';
 import { stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { describeOldNode } from '../api/node-version.mjs';
 import { cacheDir } from '../config/tool-paths.mjs';
 import { diskProblem, exitCodes, SetupProblem } from './problems.mjs';
 
 const systems = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64'];
-const oldestNode = 20;
 
 /**
  * @param {{platform: string, arch: string, node: string}} host
@@ -20,9 +20,8 @@ export function checkSystem({ platform, arch, node }) {
       platform === 'win32' ? 'use WSL 2 with a Linux distribution' : 'use one of these systems',
     ]);
   }
-  if (Number.parseInt(node, 10) < oldestNode) {
-    throw unsupported(`Node.js ${node} is too old`, [`install Node.js ${oldestNode} or later`]);
-  }
+  const oldNode = describeOldNode(node);
+  if (oldNode !== undefined) throw unsupported(oldNode, ['run set-up again with that Node.js']);
 }
 
 /** @typedef {{where: string, device: number, freeBytes: number, neededBytes: number}} Folder */

@@ -1,6 +1,9 @@
+import { exitOnOldNode } from '../api/node-version.mjs';
 import { scrub } from '../domain/secrets/scrub.ts';
 import { composeActivities } from './dependencies.ts';
 import { runWorkerProcess } from './worker-process.ts';
+
+exitOnOldNode();
 
 // Without a listener, output that cannot be written, as on a full disk, would end the worker.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);

@@ -22,7 +22,6 @@ import { refuseOlderCommands } from './refuse-older-commands.ts';
 import { runWorkers, stopWorkers } from './run-workers.ts';
 import { connectTemporal } from './temporal-link.ts';
 import { untilGone } from './until-gone.ts';
-import { freeBuffersEarly } from './free-buffers-early.ts';
 import { createDrillRecords } from '../activities/store/drill-records.ts';
 import { claimStore } from '../activities/store/store-identity.ts';
 import { removeLeftScratch } from '../activities/backup/scratch.ts';
@@ -85,7 +84,6 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   };
   const control = await createControlWorker({ ...common, ...workflows }, activities);
   const host = await createHostWorkers(common, { ...workflows, host: config.host, activities: activities.host });
-  freeBuffersEarly();
 
   // Before the first task is taken, because Temporal's database may be an older copy with steps that must not go on.
   const keepContinuing = await activities.keeper.start();

@@ -36,7 +36,7 @@ jobs:
         part: ${{ fromJSON(needs.list.outputs.parts) }}
     # Several parts need root on Debian 12. Set-up installs a Docker engine in this container.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --cgroupns=host --init --shm-size=4g
       volumes: [/var/lib/docker]
     steps:
@@ -48,7 +48,7 @@ jobs:
           apt-get update && apt-get install --yes --no-install-recommends fdisk hcloud-cli jq libvirt-clients mmdebstrap ostree
           qemu-system-arm qemu-system-x86 qemu-user-static qemu-utils xorriso
       - uses: actions/setup-go@v6
-        with: { go-version: stable, cache: false }
+        with: { go-version: '1.27', cache: false }
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }
       - run: npm run test:full -- "$PART"
@@ -69,9 +69,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      # The oldest Node.js that set-up accepts.
       - uses: actions/setup-node@v5
-        with: { node-version: 20 }
+        with: { node-version: 26 }
       - if: runner.os == 'macOS'
         run: brew install colima docker && colima start --cpu 4 --memory 8
       - run: npm run demo

@@ -16,12 +16,7 @@ export type SshHostKey = SshKey & {
 /** What precedes the 32 bytes of an ed25519 private key in PKCS #8 (RFC 8410). */
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 
-/**
- * Returns the ed25519 key of a 32-byte seed in OpenSSH's file format.
- *
- * generateKeyPairSync of ssh2 1.17 is not used, because it drops leading zero bytes of the public key
- * (mscdex/ssh2#1513). About one key in 250 would be unreadable, and its Machine unreachable.
- */
+/** Returns the ed25519 key of a 32-byte seed in OpenSSH's file format. ssh2's generator takes no seed. */
 export function createSshKey(comment: string, seed: Uint8Array = randomBytes(32)): SshKey {
   const privateKey = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, seed]), format: 'der', type: 'pkcs8' });
   return encodeOpenSshKey(privateKey.export({ format: 'jwk' }), comment);

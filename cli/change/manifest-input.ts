@@ -95,8 +95,8 @@ async function* download(address: string): AsyncIterable<Uint8Array> {
   const login = decodeURIComponent(`${url.username}:${url.password}`);
   const headers = login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
   [url.username, url.password] = ['', ''];
-  // Makes fetch use HTTP_PROXY and HTTPS_PROXY. Node before 24.14 lacks this function, and connects directly.
-  const restoreProxy = 'setGlobalProxyFromEnv' in http ? http.setGlobalProxyFromEnv() : undefined;
+  // Makes fetch use HTTP_PROXY and HTTPS_PROXY.
+  const restoreProxy = http.setGlobalProxyFromEnv();
   try {
     const response = await fetch(url, { headers, signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) });
     if (!response.ok) {
@@ -108,7 +108,7 @@ async function* download(address: string): AsyncIterable<Uint8Array> {
     // Unwraps fetch's generic "fetch failed" error, because the real reason is in its `cause`.
     throw error instanceof TypeError && error.cause instanceof Error ? error.cause : error;
   } finally {
-    restoreProxy?.();
+    restoreProxy();
   }
 }
 

@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Makes the manual's pictures of a real create: `slipway up`, then `node docs/pictures/make.mjs` under Node 24 or later.
+ * Makes the manual's pictures of a real create: `slipway up`, then `node docs/pictures/make.mjs`.
  * It creates cluster `demo` of the installation that SLIPWAY_HOME names, looks at it meanwhile, and deletes it.
  */
 import { execFileSync, spawn } from 'node:child_process';

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
@@ -8,13 +9,22 @@ import { scratchOfTest } from '../scratch.ts';
 import { shellIn } from './compose/compose.ts';
 import { installFromConda } from './conda.ts';
 
-/** The oldest Node.js of conda-forge that README.md allows, the oldest that runs Slipway without the bundled one, and the newest. */
-test.each(['20.1', '24.3', '26'])('with Node.js %s, set-up runs and `slipway up` opens a released installation', async (version) => {
-  const programs = await installFromConda(scratchOfTest(), `nodejs=${version}`);
+const checkout = fileURLToPath(new URL('../../', import.meta.url));
+
+test.each(['20', '24'])('with Node.js %s, the CLI, a provisioner and set-up say which version they need', async (version) => {
+  const node = join(await installFromConda(scratchOfTest(), `nodejs=${version}`), 'node');
+  for (const program of ['cli/slipway.mjs', 'provisioners/slipway-hetzner.mjs', 'setup/main.mjs']) {
+    const { status, stderr } = spawnSync(node, [program], { cwd: checkout, encoding: 'utf8' });
+    expect(stderr).toContain(`Slipway needs Node.js 26 or later, and this is ${version}.`);
+    expect(status).toBe(program.startsWith('setup') ? 10 : 22);
+  }
+});
+
+test('with an early Node.js 26, set-up runs and `slipway up` opens a released installation', async () => {
+  const programs = await installFromConda(scratchOfTest(), 'nodejs=26.1');
   const installation = await createInstallation('node');
   onTestFinished(installation.remove);
   await unpackReleasedHome('8bf4e5a', installation.home.root);
-  const checkout = fileURLToPath(new URL('../../', import.meta.url));
   const sh = shellIn(checkout, { ...installation.env, PATH: `${programs}${delimiter}${process.env['PATH']}` });
 
   expect(await sh('command -v node')).toContain(join(programs, 'node'));

@@ -41,10 +41,12 @@ test('systemd runs two workers of the installed package, and restarts one that i
   await sh(
     `package=$(cd "$DEPLOY/.."; npm pack --silent --pack-destination "$2" | tail -n 1)
     npm install --no-audit --no-fund --prefix "$2/slipway" "$2/$package"
-    docker cp "$2/slipway" "$1:/opt"; docker cp "$3" "$1:/usr/local/bin"; docker cp "$DEPLOY/slipway-worker@.service" "$1:/etc/systemd/system"`,
+    docker cp "$2/slipway" "$1:/opt"; docker cp "$3" "$1:/usr/local/bin"; docker cp "$4" "$1:/usr/local/bin/node"
+    docker cp "$DEPLOY/slipway-worker@.service" "$1:/etc/systemd/system"`,
     host,
     scratchOfTest(),
     toolPath('temporal'),
+    process.execPath,
   );
   const attributes = Object.entries(searchAttributes).map(([name, type]) => `--search-attribute ${name}=${type}`);
   await readInside(

@@ -23,16 +23,16 @@ describe('disk space for set-up', () => {
 
 describe('supported systems', () => {
   test.each([
-    ['linux', 'x64', '20.11.0'],
-    ['darwin', 'arm64', '24.0.0'],
+    ['linux', 'x64', '26.0.0'],
+    ['darwin', 'arm64', '27.1.0'],
   ])('running set-up on %s %s with Node.js %s is supported', (platform, arch, node) => {
     expect(() => checkSystem({ platform, arch, node })).not.toThrow();
   });
 
   test.each([
-    ['win32', 'x64', '24.0.0', /win32-x64 is not supported.*linux-x64/],
-    ['linux', 'riscv64', '24.0.0', /linux-riscv64 is not supported/],
-    ['linux', 'x64', '18.20.0', /18\.20\.0 is too old/],
+    ['win32', 'x64', '26.0.0', /win32-x64 is not supported.*linux-x64/],
+    ['linux', 'riscv64', '26.0.0', /linux-riscv64 is not supported/],
+    ['linux', 'x64', '24.21.0', /needs Node\.js 26 or later, and this is 24\.21\.0/],
   ])('running set-up on %s %s with Node.js %s is refused', (platform, arch, node, what) => {
     expect(() => checkSystem({ platform, arch, node })).toThrow(
       expect.objectContaining({ code: exitCodes.unsupportedSystem, message: expect.stringMatching(what) }),

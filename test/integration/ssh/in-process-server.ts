@@ -8,9 +8,7 @@ export type KeyPair = { readonly privateKey: string; readonly publicKey: string 
 
 export function createKeyPair(type: 'ed25519' | 'ecdsa' = 'ed25519'): KeyPair {
   const made = type === 'ed25519' ? ssh2.utils.generateKeyPairSync('ed25519') : ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256 });
-  // Generates another key if this one is invalid: ssh2 drops leading zero bytes of ed25519 keys, which breaks about one in a hundred.
-  const isWhole = !(ssh2.utils.parseKey(made.private) instanceof Error);
-  return isWhole ? { privateKey: made.private, publicKey: made.public } : createKeyPair(type);
+  return { privateKey: made.private, publicKey: made.public };
 }
 
 function portOf(server: Server): number {
