@@ -14,6 +14,8 @@ import { createAdoptActivities } from './adopt/adopt-activities.ts';
 import { createAdoptKubeadmActivities } from './adopt/adopt-kubeadm-activities.ts';
 import { createAutoscalerActivities } from './autoscaler/autoscaler-activities.ts';
 import { createBackupActivities } from './backup/backup-activities.ts';
+import { createBackupCopyActivities } from './backup/copy-activities.ts';
+import { createBackupReportActivities } from './backup/report-activities.ts';
 import { createBackupRequestActivities } from './backup/backup-request-activities.ts';
 import { createBackupScheduleActivities } from './backup/backup-schedule-activities.ts';
 import { createBootstrapActivities } from './kubeadm/bootstrap-activities.ts';
@@ -175,6 +177,8 @@ export function createActivities(services: Services, deps: Deps) {
     ...createBackupActivities(onHosts, deps.workerVersion),
     ...createBackupRequestActivities(services, toolsOf),
     ...createBackupScheduleActivities(services),
+    ...createBackupCopyActivities(services),
+    ...createBackupReportActivities(services),
     ...createLookActivities({ ...serving, apiClients, sendPage: deps.sendPage }),
     ...createDrillActivities(serving),
     ...createRehearsalActivities(serving),

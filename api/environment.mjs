@@ -27,6 +27,11 @@ export const variables = /** @type {const} */ ({
     default: '',
     meaning: '`1`: a new installation lets every user of this computer in, as after `slipway up --open`',
   },
+  SLIPWAY_NO_SERVICE: {
+    for: 'this host',
+    default: '',
+    meaning: '`1`: the first cluster on hosts or in a cloud installs no service; `slipway up --service` still does',
+  },
   SLIPWAY_CALL_STACKS: {
     for: 'this host',
     default: '',

@@ -5,6 +5,7 @@ import type { DestinationConfig } from '../activities/backup/destination-config.
 import { createDirectoryDestination } from '../activities/backup/directory-destination.ts';
 import type { BackupDestination } from '../activities/seams/backup-destination.ts';
 import type { Store } from '../activities/seams/store.ts';
+import { createBackupCopies } from '../activities/store/backup-copies.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
 import { createBackupSchedules } from '../activities/temporal/backup-schedules.ts';
 import { toolPath } from '../config/tool-paths.mjs';
@@ -26,7 +27,8 @@ export async function composeBackups(config: DestinationConfig, client: Client, 
       searchAttributes: (cluster) => [{ key: clusterNameKey, value: cluster }],
     },
   });
-  return { destination, catalog: createBackupCatalog(destination), keys: createBackupKeys({ store, box, now: Date.now }), schedules };
+  const keys = createBackupKeys({ store, box, now: Date.now });
+  return { destination, catalog: createBackupCatalog(destination), keys, schedules, copies: createBackupCopies(store) };
 }
 
 async function createDestination(config: DestinationConfig, store: Store): Promise<BackupDestination> {

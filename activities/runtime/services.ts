@@ -4,6 +4,7 @@ import type { WithHelm } from '../helm/run-helm.ts';
 import type { ClusterCredentials } from '../pki/cluster-credentials.ts';
 import type { BackupDestination } from '../seams/backup-destination.ts';
 import type { Infrastructure, Provider } from '../seams/provider.ts';
+import type { BackupCopies } from '../store/backup-copies.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import type { IssuedKubeconfigs } from '../store/issued-kubeconfigs.ts';
@@ -34,6 +35,7 @@ export type Services = Omit<Provider, keyof Infrastructure | 'close'> & {
   readonly catalog: BackupCatalog;
   readonly keys: BackupKeys;
   readonly schedules: BackupSchedules;
+  readonly copies: BackupCopies;
   readonly drills: DrillRecords;
   readonly patchSchedules: PatchSchedules;
   readonly withHelm: WithHelm;

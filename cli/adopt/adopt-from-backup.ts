@@ -3,6 +3,7 @@ import { currentCaller } from '../../client/actor.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { readKeyFile, sealKey } from '../backup/key-file.ts';
+import { settleAfterwards } from '../change/settle-installation.ts';
 import { CHECK_TIMEOUT_MS } from '../recover/recover-cluster.ts';
 import { renderNext } from '../render/next.ts';
 import { counted } from '../render/text.ts';
@@ -26,6 +27,7 @@ export async function adoptFromBackup(name: string, keyFile: string, leavesUnkno
     writeStory(`  it is the newest backup that the key opens; newer ones need another key or are damaged: ${passedOver.join(', ')}`);
   }
   for (const change of changes) writeStory(`  ${change}`);
+  await withTemporal(settleAfterwards);
   writeStory(`It is paused, because Slipway has its manifest of ${describeDateTime(backup.createdAt)} and could take later changes back.`);
   writeStory(
     renderNext([

@@ -4,6 +4,8 @@ import { ConflictError } from '../../client/errors.ts';
 import { shellWord } from '../../client/shell-word.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.ts';
+import { awaitFirstBackup } from '../backup/first-backup.ts';
+import { settleAfterwards } from '../change/settle-installation.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { writeValue } from '../output.ts';
@@ -48,7 +50,7 @@ export async function adoptKubeadm(flags: AdoptKubeadmFlags): Promise<void> {
   if (manifest !== undefined) writeManifest(report, manifest);
   if (output !== 'table') await writeValue(report, output);
   else if (manifest !== '-') writeData(renderKubeadmReport(report, { now: Date.now(), colors: colorsFor(process.stdout) }));
-  if (machines !== undefined) return tellOfTakeOver(report, machines);
+  if (machines !== undefined) return concludeTakeOver(report, machines);
   if (report.canBeAdopted) return writeStory(renderNext([`slipway adopt kubeadm ${describeFlags(flags)} --take-over`]));
   if (takeOver === true) {
     throw new ConflictError({
@@ -71,9 +73,13 @@ function writeManifest({ manifest, cluster }: KubeadmReport, file: string): void
   writeStory(`wrote ${file}`);
 }
 
-function tellOfTakeOver({ cluster }: KubeadmReport, machines: number): void {
+async function concludeTakeOver({ cluster }: KubeadmReport, machines: number): Promise<void> {
   writeSuccess(`cluster ${cluster} is now managed by Slipway; its ${machines} Machines are unchanged`);
-  writeStory(renderNext([`slipway describe cluster ${cluster}`, `slipway backup create ${cluster}`]));
+  await withTemporal(async (session) => {
+    await settleAfterwards(session);
+    await awaitFirstBackup(session, cluster);
+  });
+  writeStory(renderNext([`slipway describe cluster ${cluster}`]));
 }
 
 function describeFlags({ host, name }: AdoptKubeadmFlags): string {

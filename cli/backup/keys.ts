@@ -5,6 +5,7 @@ import { fetchKeys } from '../../client/backup/request.ts';
 import { UsageError } from '../../client/errors.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import { askSealed } from '../../client/temporal/sealed-answers.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { BackupKeyView } from '../../domain/backup/backup-view.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
 import { confirmOrRefuse } from '../confirm.ts';
@@ -18,7 +19,7 @@ import { withTemporal } from '../with-temporal.ts';
 
 const exported = z.object({ keys: z.array(z.object({ keyId: z.string() })) });
 
-/** Exports the backup keys to a file. Marks them as exported only after the file is written. */
+/** @throws UsageError if the file exists */
 export async function exportKeys(filename: string): Promise<void> {
   if (existsSync(filename)) {
     throw new UsageError({
@@ -27,7 +28,11 @@ export async function exportKeys(filename: string): Promise<void> {
       next: ['choose another file with -f: the existing file may be the only copy of older keys'],
     });
   }
-  const keyIds = await withTemporal(async (session) => {
+  await withTemporal((session) => writeKeys(session, filename));
+}
+
+/** Writes the backup keys to a new file. Marks them as exported only after the file is written. */
+export async function writeKeys(session: TemporalSession, filename: string): Promise<void> {
     const text = await askSealed(session, {
       type: 'exportBackupKeys',
       idPrefix: 'installation/export-backup-keys',
@@ -43,10 +48,9 @@ export async function exportKeys(filename: string): Promise<void> {
       input,
       unchanged: `${filename} was written and is valid, but the installation could not record the export`,
     });
-    return input.keyIds;
-  });
+  const { keyIds } = input;
   writeStory(`wrote ${filename} (mode 0600) with ${keyIds.length === 1 ? `key ${keyIds[0]}` : `keys ${keyIds.join(', ')}`}`);
-  writeStory('Keep the file apart from this installation. Together with a backup, it gives full access to the cluster.');
+  writeStory('Move the file to another computer. Together with a backup, it gives full access to the cluster.');
 }
 
 export async function rotateKey(flags: { readonly yes?: true }): Promise<void> {

@@ -15,7 +15,8 @@ export function register(command: Command): void {
   command
     .description(
       'Shows whether Temporal and the worker run and answer, and whether as a service: addresses, process ids, versions.\n' +
-        'Exits with 1 if one of them does not answer, or if a stored cluster or fleet is not managed.\n' +
+        'Exits with 1 if one of them does not answer, if a stored cluster or fleet is not managed, or if a cluster on hosts or in a cloud\n' +
+        'has no usable backup, or its key was never exported.\n' +
         'Or shows the waves and clusters of a fleet. Exits with 1 while it has waves left.',
     )
     .argument('[fleet...]', 'fleet NAME or fleet/NAME')
@@ -31,7 +32,7 @@ export function register(command: Command): void {
         const entrances = describeEntrances(localHome(), answers('web ui'), status.closed === undefined ? status.webUi : undefined);
         if (entrances !== undefined) writeStory(entrances);
         if (status.service === 'none' && status.components.some(({ pid }) => pid !== undefined)) {
-          writeStory('Slipway is not a service, so it stays down after a reboot or a crash. To change that: slipway up --service');
+          writeStory('Slipway is not a service, so it stays down and takes no backups after a reboot or a crash. To change that: slipway up --service');
         }
         if (!status.healthy) writeStory(renderNext([nextStep(status)]));
       }
@@ -46,7 +47,9 @@ export function register(command: Command): void {
 function nextStep({ components }: LocalStatus): string {
   const disk = components.find(({ name }) => name === 'disk');
   if (disk !== undefined) return 'free space on that disk; Slipway then continues by itself';
-  const failing = components.filter(({ healthy }) => !healthy).map(({ name }) => name);
+  const failing = components.filter(({ healthy, next }) => !healthy && next === undefined).map(({ name }) => name);
+  const own = components.find(({ next }) => next !== undefined)?.next;
+  if (failing.length === 0 && own !== undefined) return own;
   const cluster = failing.find((name) => name.startsWith('cluster/'));
   if (cluster !== undefined) return `slipway adopt ${cluster}`;
   if (failing.every((name) => name === 'docker')) {

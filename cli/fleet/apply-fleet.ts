@@ -10,6 +10,7 @@ import type { AppliedMember } from '../../domain/fleet/merge-member.ts';
 import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
 import { otherPlan } from '../change/apply-cluster.ts';
 import { agreeToLose } from '../change/change-after-plan.ts';
+import { planSettling } from '../change/settle-installation.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import type { ConfirmedApplyFlags } from '../flags.ts';
 import { terminalDialog } from '../hosts/terminal-dialog.ts';
@@ -65,13 +66,16 @@ async function agreeOnPlan(
   const plan = await planFleet(session, read, flags);
   const { members, hash } = plan;
   if (flags.plan !== undefined && hash !== flags.plan) throw otherPlan(where, { wanted: flags.plan, now: hash });
+  const coming = new Set(members.filter((member) => member.plan.action === 'create').map((member) => member.plan.cluster));
+  const settling = await planSettling(session, plan.sealed.filter(({ name }) => coming.has(name)));
   if (hash !== undefined || inventory.changes.length > 0) {
     const shown = { ...fleet, plans: members.map((member) => member.plan), hash: hash ?? null };
     writeStory(renderFleetPlan(shown, colorsFor(process.stderr), flags));
-    for (const text of inventory.changes) writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
+    for (const text of [...inventory.changes, ...settling.changes]) writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
     const what = hash === undefined ? 'the inventory would change' : `${where} would change`;
     if (!(await confirmOrRefuse({ yes: flags.yes, question: 'Apply these changes?', what }))) return undefined;
   }
+  await settling.carryOut();
   await inventory.carryOut();
   return plan;
 }

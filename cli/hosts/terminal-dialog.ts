@@ -49,7 +49,7 @@ export function tellAdded(
     if (shown.length > 0) writeStory(renderFindings(shown, colors));
     if (runsSlipway) {
       writeStory(
-        `Slipway itself runs on host ${name}, and changes it last. It needs \`slipway up --service\` to go on after a reboot, and SLIPWAY_BACKUPS on another computer.`,
+        `Slipway itself runs on host ${name}, and changes it last. It copies each backup that lies here to other hosts of the cluster.`,
       );
     }
     if (movedIn?.made?.role === 'control-plane') {

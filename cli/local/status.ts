@@ -11,6 +11,7 @@ import type { InstallationDescription } from '../../workflows/contracts/request-
 import { counted } from '../render/text.ts';
 import { isInstalled, serviceManager, serviceName } from '../service/service-manager.ts';
 import { terminalReporter } from '../terminal.ts';
+import { observeBackupStatus } from './backup-status.ts';
 import { otherEngineHere } from './other-engine.ts';
 
 /** Timeout for a worker's status report. It includes the time that the worker may spend waiting for workers on other hosts. */
@@ -28,6 +29,8 @@ export type ComponentStatus = {
   /** When the component was started, in ISO 8601. */
   readonly startedAt?: string;
   readonly log?: string;
+  /** Command that mends the component, where its name alone does not tell. */
+  readonly next?: string;
 };
 
 export type LocalStatus = {
@@ -115,15 +118,17 @@ async function workerStatus(
 ): Promise<{ components: readonly ComponentStatus[]; installation?: InstallationDescription }> {
   const facts = processFacts(home, 'worker');
   try {
-    const [installation, unmanaged] = await Promise.all([
+    const [installation, unmanaged, backups] = await Promise.all([
       describeInstallation(session, WORKER_TIMEOUT_MS, readRecord(home, 'worker')?.host),
       listUnmanaged(session, WORKER_TIMEOUT_MS),
+      observeBackupStatus(home, session),
     ]);
     const components = [
       { ...facts, name: 'worker', healthy: true, state: 'answers', version: installation.workerVersion },
       dockerStatus(installation, facts.pid === undefined ? undefined : otherEngineHere(installation)),
       ...(await Promise.all((installation.hosts ?? []).map((host) => hostStatus(session, host)))).flat(),
       ...unmanaged.map(({ subject: name, reason: state }) => ({ name, healthy: false, state })),
+      ...backups,
     ];
     return { components, installation };
   } catch (error) {

@@ -1,8 +1,9 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { readVariable } from '../../api/environment.mjs';
 import { ConflictError, messageOf, SetupError, UsageError } from '../../client/errors.ts';
-import { localHome, shownStore, type LocalHome } from '../../client/local/home.ts';
+import { isTemporary, localHome, shownStore, type LocalHome } from '../../client/local/home.ts';
 import { productRoot } from '../../client/local/own-program.ts';
 import { readRecord, runningRecord } from '../../client/local/process-record.ts';
 import { lastLogLines, readJsonFields } from '../../client/local/read-files.ts';
@@ -26,9 +27,10 @@ const unchanged = 'nothing was installed, started or stopped';
 /**
  * Installs or updates the service with the known variables and those of `shell`, and waits until Temporal and the worker answer. Restarts running
  * processes, so that a missing setting shows now and not at the next boot.
+ * @param keepsProcesses lets the service take over the running processes, because a command is using them
  * @throws UsageError, ConflictError or SetupError
  */
-export async function installService(home: LocalHome, shell: NodeJS.ProcessEnv): Promise<void> {
+export async function installService(home: LocalHome, shell: NodeJS.ProcessEnv, { keepsProcesses = false } = {}): Promise<void> {
   const [name, isUpdate] = [serviceName(home), isInstalled(home)];
   const known = knownVariables(home);
   const variables = mergeVariables(known, shell);
@@ -48,9 +50,22 @@ export async function installService(home: LocalHome, shell: NodeJS.ProcessEnv):
   writePrivateFile(settingsFile(home), `${JSON.stringify(settings, undefined, 2)}\n`);
   manager.enable(name);
   writeSuccess(`service ${name} ${isUpdate ? 'updated' : 'installed'}: ${manager.name} starts it ${manager.starts} and after a crash`);
-  await manager.stop(name);
-  if ((runningRecord(home, 'worker') ?? runningRecord(home, 'temporal')) !== undefined) await stopProcesses(home);
+  if (!keepsProcesses) {
+    await manager.stop(name);
+    if ((runningRecord(home, 'worker') ?? runningRecord(home, 'temporal')) !== undefined) await stopProcesses(home);
+  }
   await requestStart(home);
+}
+
+/** Returns why only `up --service` may install the service, and what follows for backups. Undefined: another command may too. */
+export function findServiceObstacle(home: LocalHome): string | undefined {
+  if (runningRecord(home, 'worker') === undefined) {
+    return 'the worker was not started by "slipway up" here. Backups go on after a reboot only if it starts at boot where it runs';
+  }
+  const ends = 'Backups end at the next reboot, unless something runs "slipway up" then';
+  if (readVariable('SLIPWAY_NO_SERVICE') === '1') return `SLIPWAY_NO_SERVICE is set. ${ends}`;
+  if (isTemporary(home)) return `${home.root} is a temporary folder. ${ends}`;
+  return manager.isPresent() ? undefined : `${manager.name} does not run on this computer. ${ends}`;
 }
 
 /** Refuses to replace a worker whose store or Temporal server the service would not use, because its clusters would seem to be gone. */

@@ -19,6 +19,8 @@ type ServiceManager = {
   readonly inspect: (service: string) => string;
   /** Returns why an installed service would not start by itself; undefined if it would. */
   readonly findProblem?: (service: string) => string | undefined;
+  /** Returns false if the manager does not run on this computer. */
+  readonly isPresent: () => boolean;
   /** Ensures that this user can run services. */
   readonly prepare: () => Promise<void>;
   readonly enable: (service: string) => void;
@@ -47,9 +49,10 @@ const systemd: ServiceManager = {
     if (!existsSync(bootLink(service))) return 'is disabled, so it does not start at boot';
     return lingers() ? undefined : 'lingering is off, so it runs only while you are logged in';
   },
+  isPresent: () => existsSync('/run/systemd/system'),
   async prepare() {
     const { username, uid } = userInfo();
-    if (!existsSync('/run/systemd/system')) {
+    if (!systemd.isPresent()) {
       throw new SetupError({
         what: 'the service needs systemd, which does not run on this computer',
         unchanged,
@@ -102,6 +105,7 @@ const launchd: ServiceManager = {
   file: (service) => join(homedir(), 'Library', 'LaunchAgents', `${service}.plist`),
   render: renderPlist,
   inspect: (service) => `launchctl print ${domain()}/${service}`,
+  isPresent: () => true,
   prepare: async () =>
     run(['launchctl', 'print', domain()], {
       what: 'launchd runs your services only while you are logged in at the desktop',

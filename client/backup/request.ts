@@ -33,6 +33,11 @@ export async function fetchKeys(session: TemporalSession): Promise<readonly Back
   return runWorkflow(session, { type: 'listBackupKeys', idPrefix: 'installation/backup-keys', unchanged: 'nothing was changed' });
 }
 
+export function fetchBackupReport(session: TemporalSession): Promise<ResultOf<'reportBackups'>> {
+  const request = { idPrefix: 'installation/report-backups', timeoutMs: 30_000, unchanged: 'nothing was changed' };
+  return runWorkflow(session, { type: 'reportBackups', ...request });
+}
+
 /**
  * Returns the ID of the newest backup.
  * @throws NotFoundError

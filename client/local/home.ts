@@ -1,4 +1,5 @@
-import { accessSync, chmodSync, constants, mkdirSync } from 'node:fs';
+import { accessSync, chmodSync, constants, existsSync, mkdirSync, realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { readVariable } from '../../api/environment.mjs';
 import { parseStoreAddress, StoreAddressError, type StoreAddress } from '../../api/store-address.ts';
@@ -31,6 +32,12 @@ export function localHome(env: NodeJS.ProcessEnv = process.env): LocalHome {
     credentials: join(root, 'credentials'),
     store: storeLocation(readVariable('SLIPWAY_STORE', env) ?? join(root, 'store')),
   };
+}
+
+/** True if SLIPWAY_HOME lies in a folder for temporary files, as that of a test or a trial does. */
+export function isTemporary({ root }: LocalHome): boolean {
+  const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
+  return [tmpdir(), '/tmp', '/var/tmp', '/dev/shm'].some((folder) => `${real(root)}/`.startsWith(`${real(folder)}/`));
 }
 
 /**

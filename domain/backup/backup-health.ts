@@ -12,6 +12,9 @@ export type BackupFailure = { readonly at: number; readonly message: string; rea
 /** Whether a cluster could be recovered as it stands. `obstacles`: why not. `notJudged`: why that could not be checked. */
 export type RecoveryOutlook = { readonly obstacles?: readonly string[]; readonly notJudged?: string };
 
+/** The latest copy of a backup to other hosts: the names of the Machines that got it, and why others did not. */
+export type BackupCopy = { readonly id: string; readonly machines: readonly string[]; readonly problem?: string };
+
 /** Status of a cluster's backups, as `slipway describe` shows it. Times are in epoch milliseconds. */
 export type BackupFacts = RecoveryOutlook & {
   /**
@@ -24,7 +27,8 @@ export type BackupFacts = RecoveryOutlook & {
   readonly damaged?: readonly string[];
   readonly problem?: string;
   /** Name of the Machine on whose host the backups lie, if Slipway runs there. */
-  readonly onlyOn?: string;
+  readonly storedOn?: string;
+  readonly copy?: BackupCopy;
   readonly schedule?: Pick<BackupSchedule, 'cron' | 'timeZone' | 'drillEveryMs'> & {
     readonly maxAgeMs: number;
     readonly paused: boolean;
@@ -35,8 +39,8 @@ export type BackupFacts = RecoveryOutlook & {
   /** Why the latest backup attempt failed; undefined if it succeeded. */
   readonly failure?: BackupFailure;
   /**
-   * The key that encrypts new backups; the first backup creates it. Unless the user has exported the key, losing this Slipway installation
-   * makes the backups unreadable.
+   * The key that encrypts new backups; the first backup creates it. Undefined also if no key opens the newest backup. Unless the user has
+   * exported the key, losing this Slipway installation makes the backups unreadable.
    */
   readonly key?: { readonly keyId: string; readonly exportedAt?: number };
 };
@@ -50,7 +54,7 @@ const UNSCHEDULED_MAX_AGE_MS = 24 * 3_600_000;
  */
 export function backupCondition(cluster: string, facts: BackupFacts, now: number): Condition {
   const type = 'BackupsHealthy';
-  const { newest, schedule, failure, key, problem, drill } = facts;
+  const { newest, schedule, failure, key, problem, drill, copy } = facts;
   const drilled = drill === undefined ? '' : `; ${describeDrills(drill)}`;
   const damaged = facts.damaged === undefined ? '' : `; damaged: ${facts.damaged.join(', ')}`;
   const unsure = facts.notJudged === undefined ? '' : `; whether a recovery could finish is unknown: ${facts.notJudged}`;
@@ -93,8 +97,9 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
     const message = `${describeDrills(drill)}; to repeat it, run: slipway backup drill ${cluster}`;
     return condition(type, 'False', { reason: 'DrillFailed', message, since: drill.last.at });
   }
-  if (facts.onlyOn !== undefined) {
-    const message = `the only backups lie on the host of Machine ${facts.onlyOn}, and would be lost with it: set SLIPWAY_BACKUPS to a network share or S3`;
+  if (facts.storedOn !== undefined && key !== undefined && (copy?.machines ?? []).length === 0) {
+    const why = copy?.problem === undefined ? '' : ` (the copy failed on ${copy.problem})`;
+    const message = `the newest backup lies only on the host of Machine ${facts.storedOn}, and would be lost with it${why}: it needs another host that runs, or SLIPWAY_BACKUPS on a network share or S3`;
     return condition(type, 'False', {
       reason: 'OnOwnHost',
       message: keyProblem === undefined ? message : `${message}; ${keyProblem.message}`,
@@ -106,7 +111,8 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
     return condition(type, 'True', { reason: 'SchedulePaused', message, since: newest.createdAt });
   }
   const planned = schedule === undefined ? '' : `; the schedule is ${describeTime(schedule)}`;
-  const message = `${facts.count === 1 ? '1 backup' : `${facts.count} backups, the newest`} ${newest.id}, ${minutes(age)} old${planned}${failed}`;
+  const copied = copy === undefined ? '' : `; a copy lies on ${copy.machines.join(', ')}`;
+  const message = `${facts.count === 1 ? '1 backup' : `${facts.count} backups, the newest`} ${newest.id}, ${minutes(age)} old${copied}${planned}${failed}`;
   return condition(type, 'True', { reason: 'Fresh', message, since: newest.createdAt });
 }
 
@@ -129,7 +135,7 @@ function findKeyProblem(key: BackupFacts['key']): { readonly reason: string; rea
   if (key === undefined) {
     return {
       reason: 'NoKey',
-      message: 'this installation has no backup key, so it cannot decrypt the backups, which another installation made',
+      message: 'this installation lacks the key of the newest backup, which another installation made',
     };
   }
   if (key.exportedAt !== undefined) return undefined;

@@ -4,6 +4,7 @@ import { templateHash } from '../rollout/machine-template.ts';
 import type { FieldOverride } from '../state/cluster-state.ts';
 import { type Machine, joinedControlPlanes } from '../state/machine.ts';
 import type { Recovery } from '../state/recovery.ts';
+import { keepSchedule } from '../backup/wanted-schedule.ts';
 import { keepProtection } from '../loss/keep-protection.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { isReachedAtMachine } from '../../api/own-endpoint.ts';
@@ -36,7 +37,7 @@ export function atVersions(desired: DesiredCluster, version: string): DesiredClu
 export function restoredSpecification(current: DesiredCluster, backup: Restorable): DesiredCluster {
   const { endpoint, rotateKeys, runtime } = current;
   const { secretsKey = 0 } = current.controlPlane;
-  const { endpoint: _former, controlPlane, ...rest } = atVersions(keepProtection(backup.desired, current), backup.kubernetesVersion);
+  const { endpoint: _former, controlPlane, ...rest } = atVersions(keepProtection(keepSchedule(backup.desired, current), current), backup.kubernetesVersion);
   const hasNewSeed = controlPlane.secretsKey !== undefined && seedOf(secretsKey) > seedOf(controlPlane.secretsKey);
   const desired = {
     ...rest,

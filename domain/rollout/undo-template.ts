@@ -1,4 +1,5 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { keepSchedule } from '../backup/wanted-schedule.ts';
 import { keepProtection } from '../loss/keep-protection.ts';
 import type { Owner } from '../state/owner.ts';
 
@@ -17,7 +18,7 @@ export function withEarlierTemplate(
   earlier: DesiredCluster,
   owner: Owner | undefined,
 ): DesiredCluster | undefined {
-  if (owner === undefined) return keepProtection(earlier, current);
+  if (owner === undefined) return keepProtection(keepSchedule(earlier, current), current);
   if (owner.role === 'control-plane') {
     if (earlier.controlPlane.name !== owner.name) return undefined;
     return { ...current, controlPlane: keeping(earlier.controlPlane, current.controlPlane, ofControlPlane) };

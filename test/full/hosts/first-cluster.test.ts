@@ -34,6 +34,8 @@ const listNodes = () => kubectl('get', 'nodes', '-o', 'jsonpath={.items[*].metad
 function run(command: string) {
   const adapted = command
     .replace('192.168.1.200', lab.freeAddress(200))
+    // The first cluster must install the service by itself.
+    .replace('up --service', 'up')
     .replace('npm run setup --', 'node /opt/clone/setup/main.mjs')
     .replaceAll('npx slipway', 'node /opt/clone/cli/slipway.mjs')
     .replace(/ (apply|recover|delete cluster|host patch) [^|>;]*/, '$& --yes');
@@ -104,14 +106,17 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-test('the guide makes a highly available cluster, and warns of backups on its own host', slowly, async () => {
+test('the guide makes a highly available cluster, which brings the service, the backup key and a backup on other hosts', slowly, async () => {
   note(await follow('Start Slipway'));
   expect(await follow('Add the hosts')).toMatch(/^(?![^]*runs on host node[23])[^]*Slipway itself runs on host node1/);
   const created = await follow('Create the cluster');
   note(created);
   expect(created.match(new RegExp(` Ready +control-plane .* ${releaseBefore}`, 'g'))).toHaveLength(3);
+  expect(created).toMatch(/service slipway-\w+ installed[^]*has backup \S+, with a copy on/);
+  const status = await succeed('npx slipway status');
+  note(status);
+  expect(status).toMatch(/backup key +yes +move 1 file/);
   await follow('Back it up');
-  expect(await succeed('npx slipway describe cluster lab')).toContain('OnOwnHost');
   await writeFile(kubeconfig, await readInside(computer, 'cat /home/lender/lab.kubeconfig'));
   [nodes, writer] = [await listNodes(), writeSequence(kubeconfig, { pauseMs: 200 })];
 });
@@ -182,18 +187,21 @@ test("the guide's recovery brings back a deleted object", slowly, async () => {
 
 test('when its host has died, another takes over', slowly, async () => {
   await succeed('npx slipway backup create cluster/lab');
-  const saved = await readInside(computer, 'cd /home/lender; tar -c backup-keys.json .slipway/backups | base64 -w 0');
+  const saved = await readInside(computer, 'cd /home/lender; tar -c slipway-backup-keys | base64 -w 0');
   await docker.getContainer(computer).stop({ t: 0 });
   computer = host(1);
   await docker.getContainer(computer).putArchive(Buffer.from(saved, 'base64'), { path: '/home/lender' });
-  await readInside(computer, 'chown -R lender /home/lender');
-  await succeed('npx slipway up');
-  note(await succeed('npx slipway adopt cluster/lab --key backup-keys.json'));
+  await readInside(computer, 'cp -r /var/lib/slipway/backup-copies /home/lender/backups; chown -R lender /home/lender');
+  await succeed('SLIPWAY_BACKUPS=~/backups npx slipway up');
+  note(await succeed('npx slipway adopt cluster/lab --key slipway-backup-keys/*.json'));
+  await succeed('npx slipway backup create cluster/lab');
   const own = await kubectl(
     'get',
     'nodes',
     '-o',
     `jsonpath={.items[?(@.status.nodeInfo.machineID=="${await readInside(computer, 'cat /etc/machine-id')}")].metadata.name}`,
   );
-  expect(await succeed('npx slipway describe cluster lab')).toMatch(new RegExp(`on\\s+the\\s+host\\s+of\\s+Machine\\s+${own}`));
+  const described = (await succeed('npx slipway describe cluster lab')).replaceAll(/\s+/g, ' ');
+  expect(described).toMatch(new RegExp(`a copy lies on (?!${own})lab-`));
+  expect(await succeed('npx slipway status')).toMatch(/service +yes/);
 });

@@ -50,9 +50,10 @@ export async function createFullHouse(
       '--kubernetes-version',
       kubernetes,
     ];
-    // Has no schedule, so that the test decides which backup is the newest.
-    const documents = parseAllDocuments(await installation.succeed(generate)).filter((each) => each.get('kind') !== 'BackupSchedule');
+    // Pauses the schedule, so that the test decides which backup is the newest.
+    const documents = parseAllDocuments(await installation.succeed(generate));
     const ofKind = (kind: string) => documents.find((each) => each.get('kind') === kind);
+    ofKind('BackupSchedule')?.setIn(['spec', 'paused'], true);
     ofKind('KubeadmControlPlane')?.setIn(['spec', 'replicas'], lent.hosts.length - 1);
     if (endpoint !== undefined) ofKind('Cluster')?.setIn(['spec', 'controlPlaneEndpoint'], { host: endpoint.host, port: endpoint.port });
     await writeFile(manifest, documents.map(String).join('---\n'));

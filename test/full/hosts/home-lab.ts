@@ -40,8 +40,8 @@ export async function startHomeLab(folder: string, options: Parameters<typeof st
     freeAddress: (last: number): string => hosts[0]?.address.replace(/\d+$/, String(last)) ?? '',
     /** Writes a generated manifest with these changes and further documents, and returns the arguments that apply it. */
     async write(generated: string, edits: Edits = {}, ...others: readonly object[]): Promise<readonly string[]> {
-      const documents = parseAllDocuments(generated).filter((each) => each.get('kind') !== 'BackupSchedule');
-      for (const [field, value] of Object.entries(edits)) {
+      const documents = parseAllDocuments(generated);
+      for (const [field, value] of Object.entries({ 'BackupSchedule spec.paused': true, ...edits })) {
         const [kind, path = ''] = field.split(' ');
         documents.find((each) => each.get('kind') === kind)?.setIn(path.split('.'), value);
       }

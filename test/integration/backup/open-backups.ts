@@ -10,6 +10,7 @@ import { createRecoveryRequestActivities } from '../../../activities/recovery/re
 import { running } from '../../unit/domain/recovery/recoveries.ts';
 import { openTestStore } from '../store/open-store.ts';
 import { etcdSnapshot, sampleObject, streamOf, wholeParts } from './sample-backup.ts';
+import { createBackupCopies } from '../../../activities/store/backup-copies.ts';
 import { createDrillRecords } from '../../../activities/store/drill-records.ts';
 
 export const demo = { installation: 'test', name: 'demo', uid: 'uid-demo' };
@@ -41,6 +42,7 @@ export async function openBackups() {
     catalog,
     keys,
     schedules,
+    copies: createBackupCopies(store),
     drills: createDrillRecords(store),
     now,
     records: { findByName: async () => undefined },

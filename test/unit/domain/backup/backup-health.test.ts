@@ -60,7 +60,7 @@ describe("the health check reports a cluster's backups as", () => {
       'False/KeyNotExported',
       /0123456789abcdef was never exported.*slipway backup key export -f FILE$/,
     ],
-    ['not healthy if no key decrypts them', { count: 3, newest: at(1), schedule }, 'False/NoKey', /no backup key/],
+    ['not healthy if no key decrypts them', { count: 3, newest: at(1), schedule }, 'False/NoKey', /lacks the key/],
     ['missing if there is neither a backup nor a backup key', { count: 0 }, 'False/NoBackup', /slipway backup create/],
     ['missing if there is none yet, and names the schedule', { count: 0, schedule, key }, 'False/NoBackup', /the schedule is \*\/10/],
     [
