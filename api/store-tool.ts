@@ -23,5 +23,5 @@ export type StoreToolRequest =
 export type StoreToolAnswer =
   | { readonly kind: 'copied'; readonly copy: StoreCopy }
   | { readonly kind: 'generated' }
-  | { readonly kind: 'changed'; readonly count: number; readonly path: string }
+  | { readonly kind: 'changed'; readonly count: number; readonly damaged: readonly string[]; readonly path: string }
   | { readonly kind: 'refused' | 'failed'; readonly message: string };

@@ -3,6 +3,7 @@ import { Runtime } from '@temporalio/worker';
 import { findAdoptable } from '../activities/adopt/adopt-activities.ts';
 import type { ClusterMarks } from '../activities/continuation/cluster-marks.ts';
 import { createWorkflowKeeper, type WorkflowKeeper } from '../activities/continuation/workflow-keeper.ts';
+import type { Inventory } from '../activities/hosts/inventory.ts';
 import type { Services } from '../activities/runtime/services.ts';
 import type { Store } from '../activities/seams/store.ts';
 import { createWorkflowRuns, type RunStart } from '../activities/temporal/workflow-runs.ts';
@@ -43,7 +44,7 @@ const adoptionMs = 30_000;
 /** Creates what continues this installation's clusters and fleets from the store. */
 export function composeKeeper(
   services: Services,
-  { client, store, marks }: { client: Client; store: Store; marks: ClusterMarks },
+  { client, store, marks, inventory }: { client: Client; store: Store; marks: ClusterMarks; inventory: Inventory },
 ): WorkflowKeeper {
   const { host: own, records, secrets, schedules, patchSchedules, now } = services;
   const runs = createWorkflowRuns({ client, start });
@@ -56,6 +57,10 @@ export function composeKeeper(
     serves,
     repeated,
     isSuperseded: async () => (await findNewestGeneration(store)) > workflowGeneration,
+    listDamaged: async () => [
+      ...(await inventory.listDamaged()).map(({ name, problem }) => ({ subject: `host/${name}`, reason: problem })),
+      ...(await inventory.pools.listDamaged()).map(({ name, problem }) => ({ subject: `pool/${name}`, reason: problem })),
+    ],
     startOwn: () => acceptReaders(client.workflow),
     workflow: { type: workflowTypes.cluster, idOf: clusterWorkflowId, steps: allStepKinds.map((kind) => stepKinds[kind].workflow) },
     fleets: { store, runs, workflow: { type: workflowTypes.fleet, idOf: fleetWorkflowId } },

@@ -20,6 +20,7 @@ import type { Services } from '../activities/runtime/services.ts';
 import { createClusterRecords, type ClusterRecords } from '../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../activities/store/cluster-secrets.ts';
 import { createIssuedKubeconfigs } from '../activities/store/issued-kubeconfigs.ts';
+import { finishKeyChange } from '../activities/store/change-store-key.ts';
 import { unlockStore } from '../activities/store/unlock-store.ts';
 import { createClusterMarks } from '../activities/continuation/cluster-marks.ts';
 import { createClusterLookup, createStepLookup, ifFound, isRunning, type RestingCluster } from '../activities/temporal/lookups.ts';
@@ -65,6 +66,7 @@ export async function composeActivities(
 ) {
   const now = Date.now;
   const store = await openStore(config.store);
+  await finishKeyChange(store, config.storeKey);
   const box = await unlockStore(store, config.storeKey);
   const records = createClusterRecords(store);
   const secrets = createClusterSecrets({ store, box });
@@ -119,7 +121,7 @@ export async function composeActivities(
   };
 
   const marks = createClusterMarks(services);
-  const keeper = composeKeeper(services, { client, store, marks });
+  const keeper = composeKeeper(services, { client, store, marks, inventory: hosts.inventory });
   /** True if this installation must leave a cluster alone, because it is another's or has moved on from its stored state. */
   const isHeld = async (uid: string) => (await fence.isTaken(uid)) || (await records.load(uid))?.work?.movedOn !== undefined;
   const recorded = async (record: ClusterRecord): Promise<void> => {

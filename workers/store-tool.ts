@@ -1,4 +1,3 @@
-import { rename } from 'node:fs/promises';
 import { copyStore } from '../activities/store/copy-store.ts';
 import { StoreCopyError } from '../activities/store/errors.ts';
 import { createKeyFile } from '../activities/store/store-key.ts';
@@ -6,7 +5,7 @@ import type { StoreAddress } from '../api/store-address.ts';
 import type { StoreToolAnswer, StoreToolRequest } from '../api/store-tool.ts';
 import { openValues } from './open-store.ts';
 import { readWorkerConfig } from './config.ts';
-import { changeStoreKey } from '../activities/store/change-store-key.ts';
+import { changeOwnKey, changeStoreKey } from '../activities/store/change-store-key.ts';
 
 // Child process of the CLI's `slipway store`, for use while no worker runs. It answers one request and exits.
 process.once('disconnect', () => process.exit());
@@ -33,19 +32,14 @@ async function answer(request: StoreToolRequest): Promise<StoreToolAnswer> {
 async function changeKey(given: string | undefined): Promise<StoreToolAnswer> {
   const { store, storeKey } = readWorkerConfig(process.env);
   const { values } = await open(store, { create: false });
-  if (given !== undefined) return { kind: 'changed', count: await changeStoreKey(values, storeKey, given), path: given };
+  if (given !== undefined) return { kind: 'changed', ...(await changeStoreKey(values, storeKey, given)), path: given };
   if (storeKey.kind !== 'file' || !storeKey.create) {
     return {
       kind: 'refused',
       message: 'you supply the key yourself, so make the new one with "slipway store key generate", and pass it with -f',
     };
   }
-  // An interrupted change has left this file, and may have encrypted secrets with it.
-  const next = `${storeKey.path}.new`;
-  await createKeyFile(next);
-  const count = await changeStoreKey(values, storeKey, next);
-  await rename(next, storeKey.path);
-  return { kind: 'changed', count, path: storeKey.path };
+  return { kind: 'changed', ...(await changeOwnKey(values, storeKey.path)), path: storeKey.path };
 }
 
 async function open(address: StoreAddress, options: { readonly create: boolean }) {

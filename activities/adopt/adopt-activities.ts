@@ -1,4 +1,6 @@
 import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
 import {
   asNode,
   decideRunningAdoption,
@@ -11,17 +13,22 @@ import {
 import { withMarkedTemplates, withPools } from '../../domain/adopt/moved-on.ts';
 import type { AdoptableCluster } from '../../domain/recovery/adopt.ts';
 import { countersAfterLoss, withUnfinished, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
+import { controlPlanesOf } from '../../domain/state/machine.ts';
 import { userSettingsOf } from '../../domain/state/standing.ts';
 import type { ClusterMarks } from '../continuation/cluster-marks.ts';
 import type { HostDeps } from '../hosts/inventory.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
+import { findOtherKeys } from '../pki/has-other-keys.ts';
 import { findMachines } from '../recovery/find-machines.ts';
 import { AdmissionRefusedError } from '../requests/request-errors.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
+import type { ClusterScope } from '../seams/cluster-scope.ts';
+import { sshTarget } from '../ssh/ssh-target.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import { SecretNotFoundError } from '../store/errors.ts';
 import { adoptRunning } from './adopt-running.ts';
+import { readKeyAges, requireRotatedKeys } from './require-keys.ts';
 import { toNamedCluster, withRoutes } from '../runtime/placement.ts';
 
 /** Finds what is left of a cluster whose record has only a part of its state: its machines and Nodes. Reads only. */
@@ -69,6 +76,22 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
     );
   };
 
+  /** Goes by the cluster's mark. Without one that names keys, as when the API refuses a former authority, asks the control planes. */
+  const lacksKeys = async (scope: ClusterScope, desired: DesiredCluster, signal: AbortSignal): Promise<boolean> => {
+    const { cluster, allocation } = scope;
+    const [{ mark }, own] = await Promise.all([marks.read(scope), readKeyAges(secrets, cluster.uid)]);
+    if (mark?.keys !== undefined) return mark.keys.ring > own.ring || mark.keys.seed > own.seed;
+    if (!abilitiesOf(desired.controlPlane.infrastructure).hasShell) return false;
+    const controlPlanes = controlPlanesOf(await findMachines(deps, { identity: cluster, allocation }, signal));
+    const differ = await findOtherKeys(
+      deps,
+      cluster,
+      controlPlanes.map((machine) => sshTarget({ cluster, machine })),
+    );
+    // A rotation reaches all control planes, so a single one that differs has another fault.
+    return differ.filter(Boolean).length > differ.length / 2;
+  };
+
   const activities = {
     /**
      * Reads the present Machines, versions and replicas of a cluster that has moved on, and updates its claims of addresses and hosts. Its
@@ -78,6 +101,11 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
     async findMovedCluster({ name, leavesUnknown }: { readonly name: string; readonly leavesUnknown: boolean }): Promise<RunningCluster> {
       const signal = cancellationSignal();
       const { identity: cluster, allocation, standing = {}, ...record } = await readRecord(name);
+      const taken = await requireRotatedKeys(
+        deps,
+        { cluster, lacksKeys: () => lacksKeys({ cluster, allocation }, record.desired, signal) },
+        signal,
+      );
       const access = apiAccess({ cluster, allocation });
       const [{ mark }, answers] = await Promise.all([marks.read({ cluster, allocation }), workload.isReady(access, signal)]);
       const found = await findMachines(deps, { identity: cluster, allocation }, signal);
@@ -105,7 +133,7 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
       const named = new Set([...nodes, ...machines].map((each) => each.name));
       const unfinished = (await findMachines(deps, lost, signal)).filter((machine) => !named.has(machine.name));
       const all = withUnfinished({ ...lost, desired, machines: withMarkedTemplates(machines, mark) }, unfinished, now());
-      const changes = [...reasons, ...unfinished.map((machine) => `Machine ${machine.name} has no Node, and will be removed`)];
+      const changes = [...taken, ...reasons, ...unfinished.map((machine) => `Machine ${machine.name} has no Node, and will be removed`)];
       return { ...lost, desired, machines: all, keptAside, changes };
     },
   };

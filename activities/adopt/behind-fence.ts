@@ -61,7 +61,7 @@ export function fenceDeletion(fence: Fence, inventory: Inventory, provider: Prov
 
 /** Takes a cluster's hosts and orders out of the store. The pools must already leave the cluster alone. */
 export async function forgetHosts(inventory: Inventory, { uid }: ClusterIdentity): Promise<void> {
-  for (const { name, orders } of await inventory.pools.list()) {
+  for (const { name, orders } of await inventory.pools.list({ uid })) {
     for (const order of orders.filter(({ cluster }) => cluster.uid === uid)) {
       await inventory.forget(order.id, name);
       await inventory.pools.removeKeys(order);

@@ -15,6 +15,7 @@ import type { BackupDestination } from '../seams/backup-destination.ts';
 import type { Store } from '../seams/store.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
+import { ifDamaged } from '../store/errors.ts';
 import { encodeJson, readJson } from '../store/store-json.ts';
 import { clusterKey } from '../store/store-keys.ts';
 
@@ -82,7 +83,10 @@ export function createFence({ store, records, secrets, destination, inventory, r
   };
 
   const findSuccessor = async (uid: string): Promise<Omit<Look, 'at'>> => {
-    const [known, record] = await Promise.all([readJson(store, managerKey(uid), takeOverSchema), records.load(uid)]);
+    const [known, record] = await Promise.all([
+      readJson(store, managerKey(uid), takeOverSchema),
+      records.load(uid).catch(ifDamaged(undefined)),
+    ]);
     if (known !== undefined && known.installation !== store.id) return { successor: known, isAnswered: true };
     const isManaged = record !== undefined && record.deletedAt === undefined && record.fromBackup === undefined;
     if (!isManaged) return { successor: undefined, isAnswered: true };

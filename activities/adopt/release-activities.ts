@@ -53,7 +53,7 @@ export function createClusterReleaseActivities({ inventory, runner, records, boo
   const { planClusterRelease, ...onHosts } = {
     /** @throws ClusterNotFoundError */
     planClusterRelease: async ({ cluster }: { readonly cluster: ClusterIdentity }): Promise<ClusterReleasePlan> => {
-      const [record, entries, allPools] = await Promise.all([records.load(cluster.uid), inventory.list(), inventory.pools.list()]);
+      const [record, entries, allPools] = await Promise.all([records.load(cluster.uid), inventory.list(), inventory.pools.list(cluster)]);
       if (record === undefined) throw new ClusterNotFoundError(`the store holds no cluster ${cluster.name}`);
       const signal = AbortSignal.any([cancellationSignal(), AbortSignal.timeout(readTimeoutMs)]);
       const ends = await Promise.all(
@@ -97,7 +97,9 @@ export function createClusterReleaseActivities({ inventory, runner, records, boo
 
     /** Takes the cluster's hosts out of the inventory and the pools, and changes nothing on them. */
     async forgetReleasedHosts({ cluster }: { readonly cluster: ClusterIdentity }): Promise<void> {
-      const orders = (await inventory.pools.list()).flatMap((pool) => pool.orders).filter((order) => order.cluster.uid === cluster.uid);
+      const orders = (await inventory.pools.list(cluster))
+        .flatMap((pool) => pool.orders)
+        .filter((order) => order.cluster.uid === cluster.uid);
       for (const order of orders.filter(({ phase }) => phase === 'ready')) await inventory.pools.noteReleased(order);
       await forgetHosts(inventory, cluster);
     },

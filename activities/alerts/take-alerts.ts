@@ -4,6 +4,7 @@ import { alertedMachines, readAlertLabels } from '../../domain/remediation/find-
 import { actionFor } from '../../domain/signals/rules.ts';
 import { alertKey, type AlertReport, type MachineAlert } from '../../domain/state/alert.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
+import { ifDamaged } from '../store/errors.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { SentAlert } from './alert-message.ts';
 
@@ -64,8 +65,8 @@ export function createAlertTaker(deps: {
     if (names.has('')) return records.list();
     const uids = new Set([...told.keys()].map((key) => key.slice(0, key.indexOf('/'))));
     const found = await Promise.all([
-      ...[...names].filter((name) => clusterName.test(name)).map((name) => records.findByName(name)),
-      ...[...uids].map((uid) => records.load(uid)),
+      ...[...names].filter((name) => clusterName.test(name)).map((name) => records.findByName(name).catch(ifDamaged(undefined))),
+      ...[...uids].map((uid) => records.load(uid).catch(ifDamaged(undefined))),
       records.listAlerted(),
     ]);
     const live = found.flat().filter((record): record is ClusterRecord => record !== undefined && record.deletedAt === undefined);

@@ -2,8 +2,9 @@ import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { BackupKeyView } from '../../domain/backup/backup-view.ts';
 import type { Store } from '../seams/store.ts';
+import { StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
-import { encodeJson, parseJson } from '../store/store-json.ts';
+import { encodeJson, parseJson, readEach, unknownFormat } from '../store/store-json.ts';
 import { backupKeySchema, createBackupKey, type BackupKey, type ExportedBackupKeys } from './backup-key.ts';
 
 export type BackupKeys = ReturnType<typeof createBackupKeys>;
@@ -16,9 +17,17 @@ const exportedSchema = z.object({ at: z.number(), actor: z.string() });
 /** Keeps the key pairs for which this installation's backups are encrypted. The store has the private keys encrypted. */
 export function createBackupKeys({ store, box, now }: { readonly store: Store; readonly box: SecretBox; readonly now: () => number }) {
   const read = async (prefix: string): Promise<readonly BackupKey[]> => {
-    const names = await store.list(prefix);
-    const found = await Promise.all(names.toReversed().map(async (name) => ({ name, bytes: await store.get(name) })));
-    return found.flatMap(({ name, bytes }) => (bytes === undefined ? [] : [decode(box.decrypt(bytes, name), name)]));
+    const names = (await store.list(prefix)).toReversed();
+    const { intact, damaged } = await readEach(names, async (name) => {
+      const bytes = await store.get(name);
+      return bytes && decode(box.decrypt(bytes, name), name);
+    });
+    // A damaged key costs only its own backups. But new backups must not fall back to an earlier key, which may have leaked.
+    const current = damaged.find(({ name }) => prefix === PREFIX && name === names[0]);
+    if (current === undefined) return intact;
+    throw new StoreVersionError(
+      `the current backup key ${current.name} in the store is damaged. To go on with a new key: slipway backup key rotate`,
+    );
   };
   /** Lists all keys, newest first. Old backups need the key that was current when they were taken. */
   const list = async (): Promise<readonly BackupKey[]> => {
@@ -46,7 +55,7 @@ export function createBackupKeys({ store, box, now }: { readonly store: Store; r
     /** Returns the newest key, with which new backups are encrypted. Creates one if there is none. */
     ensureCurrent: async (): Promise<BackupKey> => (await list())[0] ?? makeNext(0),
     /** Creates a new key pair, with which later backups are encrypted. The older ones stay. */
-    rotate: async () => makeNext((await read(PREFIX)).length),
+    rotate: async () => makeNext((await store.list(PREFIX)).length),
     /** Imports keys of an exported file, so that their backups can be read. New backups use an imported key only if there is no other. */
     async import(keys: readonly BackupKey[], actor: string): Promise<void> {
       for (const key of keys) {
@@ -77,5 +86,5 @@ export function createBackupKeys({ store, box, now }: { readonly store: Store; r
 function decode(bytes: Uint8Array, name: string): BackupKey {
   const key = backupKeySchema.safeParse(parseJson(bytes));
   if (key.success) return key.data;
-  throw new Error(`the backup key ${name} in the store has an unknown format. Nothing was changed.`);
+  throw unknownFormat(name);
 }

@@ -13,7 +13,7 @@ export async function collectPools(
 ): Promise<readonly BackupPool[]> {
   const owners = [desired.controlPlane, ...desired.machineDeployments];
   const named = new Set([desired.endpoint?.ordered?.pool, ...owners.map(({ infrastructure }) => infrastructure.ssh?.pool)]);
-  const states = (await inventory.pools.list()).filter(
+  const states = (await inventory.pools.list({ uid })).filter(
     ({ name, uses }) => named.has(name) || uses.some(({ cluster }) => cluster.uid === uid),
   );
   if (states.length === 0) return [];

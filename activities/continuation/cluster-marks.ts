@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import { markOf, type ClusterMark, type Shown } from '../../domain/adopt/moved-on.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { readKeyAges } from '../adopt/require-keys.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { raceAbort } from '../runtime/race-abort.ts';
 import type { Services } from '../runtime/services.ts';
@@ -15,7 +16,13 @@ export type ClusterMarks = ReturnType<typeof createClusterMarks>;
 const place = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', namespace: 'kube-system', name: 'slipway-state' } as const;
 const [markKey, signatureKey] = ['slipway.dev/state', 'slipway.dev/signature'] as const;
 const leaseSchema = z.object({ metadata: z.object({ annotations: z.object({ [markKey]: z.string(), [signatureKey]: z.string() }) }) });
-const markSchema = z.object({ operationCount: z.int(), revision: z.int(), version: z.int(), templates: z.record(z.string(), z.string()) });
+const markSchema = z.object({
+  operationCount: z.int(),
+  revision: z.int(),
+  version: z.int(),
+  templates: z.record(z.string(), z.string()),
+  keys: z.object({ ring: z.number(), seed: z.int() }).exactOptional(),
+});
 
 /** How long a cluster has to answer. It is short, because a starting worker waits for that. */
 const patienceMs = 4_000;
@@ -25,7 +32,7 @@ function briefly<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
 }
 
 /** Reads and writes the mark by which a cluster shows how far Slipway has changed it (ADR 52). */
-export function createClusterMarks({ workload, provider, box }: Pick<Services, 'workload' | 'provider' | 'box'>) {
+export function createClusterMarks({ workload, provider, box, secrets }: Pick<Services, 'workload' | 'provider' | 'box' | 'secrets'>) {
   /** Signs with the store's key, so that no mark counts that a Pod, another installation or another cluster's backup has brought. */
   const sign = (uid: string, text: string): string => box.fingerprint(`mark of cluster ${uid}: ${text}`);
 
@@ -49,7 +56,7 @@ export function createClusterMarks({ workload, provider, box }: Pick<Services, '
 
     async write(scope: ClusterScope, state: ClusterState): Promise<void> {
       const { namespace, name, ...kind } = place;
-      const text = JSON.stringify(markOf(state));
+      const text = JSON.stringify({ ...markOf(state), keys: await readKeyAges(secrets, scope.cluster.uid) } satisfies ClusterMark);
       const annotations = { [markKey]: text, [signatureKey]: sign(scope.cluster.uid, text) };
       const metadata = { namespace, name, annotations };
       await briefly((signal) => workload.apply(apiAccess(scope), [{ ...kind, metadata }], signal));

@@ -1,12 +1,14 @@
 import { decideMovedOn, type Shown } from '../../domain/adopt/moved-on.ts';
 import { adoptedState, type AdoptableCluster } from '../../domain/recovery/adopt.ts';
 import { continuedState, decideContinuation, withMovedOn, type Continuation } from '../../domain/recovery/decide-continuation.ts';
+import { upgradeState } from '../../domain/recovery/upgrade-state.ts';
 import { endOf, type ClusterState } from '../../domain/state/cluster-state.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { automatic } from '../../domain/state/operation.ts';
 import { runningSteps } from '../../domain/state/plan-parts.ts';
 import type { Services } from '../runtime/services.ts';
-import { stateOf, type ClusterRecord } from '../store/cluster-record.ts';
+import { recordOf, stateOf, type ClusterRecord } from '../store/cluster-record.ts';
+import { ifDamaged } from '../store/errors.ts';
 import type { WorkflowRuns } from '../temporal/workflow-runs.ts';
 import { readLastRun } from './read-last-run.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
@@ -43,6 +45,7 @@ export async function continueCluster(
   name: string,
   asker: Asker = { actor: automatic },
 ): Promise<Continued | undefined> {
+  await repairRecord(deps, name);
   const first = await inspect(deps, name, asker);
   const movedOn = await findMovedOn(deps, first, () => inspect(deps, name, asker));
   if (first.decision.action === 'leave' && movedOn === undefined) return undefined;
@@ -65,13 +68,22 @@ export async function continueCluster(
   return { reasons, wasOlder: first.run?.generation === 'older' && first.run.isOpen };
 }
 
+/** Replaces a damaged record by the state that the cluster's workflow has saved last, if Temporal's history has that one or a later one. */
+async function repairRecord({ records, runs, workflow }: ContinueDeps, name: string): Promise<void> {
+  const [damaged] = await records.listDamaged(name);
+  const run = damaged && (await runs.find(workflow.idOf(name)));
+  const state = run && (await readLastRun(runs, run)).save?.state;
+  if (damaged === undefined || state?.identity.uid !== damaged.uid || state.version < damaged.version) return;
+  await records.replaceDamaged(recordOf(run?.generation === 'older' ? upgradeState(state) : state));
+}
+
 type Inspected = Awaited<ReturnType<typeof inspect>>;
 
 /** Returns the record of the live cluster with this name, else that of the last one. */
 export async function findNewestRecord(records: Services['records'], name: string): Promise<ClusterRecord | undefined> {
   const live = await records.findByName(name);
   const [last] = live === undefined ? await records.listByName(name) : [];
-  return last === undefined ? live : records.load(last.uid);
+  return last === undefined ? live : records.load(last.uid).catch(ifDamaged(undefined));
 }
 
 async function inspect(deps: ContinueDeps, name: string, asker: Asker) {

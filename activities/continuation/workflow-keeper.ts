@@ -20,6 +20,8 @@ type Deps = Omit<ContinueDeps, 'look'> & {
   readonly repeated: readonly string[];
   /** True once a newer worker has used the store. This worker must then not restart the workflows that the newer one terminates. */
   readonly isSuperseded: () => Promise<boolean>;
+  /** Lists the hosts and pools whose records cannot be read. */
+  readonly listDamaged: () => Promise<readonly Finding[]>;
   /** Starts the installation's own workflow, `acceptReaders`, unless it runs. */
   readonly startOwn: () => Promise<void>;
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
@@ -31,8 +33,8 @@ type Finding = { readonly subject: string; readonly reason: string };
 /** What a worker has continued since the last report, and what is still not managed. */
 type Report = { readonly continued: readonly (Finding & Pick<Continued, 'wasOlder'>)[]; readonly unmanaged: readonly Unmanaged[] };
 
-/** A cluster or fleet that nothing manages. `hasMovedOn`: it has a workflow, which waits for a person. */
-type Unmanaged = Finding & { readonly hasMovedOn: boolean };
+/** A cluster, fleet, host or pool that nothing manages. `hasMovedOn`: it has a workflow, which waits for a person. */
+type Unmanaged = Finding & { readonly hasMovedOn: boolean; readonly isDamaged?: true };
 
 export type WorkflowKeeper = ReturnType<typeof createWorkflowKeeper>;
 
@@ -103,6 +105,7 @@ export function createWorkflowKeeper(deps: Deps) {
   const listStored = async (running: readonly string[] = []) => {
     const stored = await records.listUnended().catch(noteFailure('store'));
     if (stored !== undefined) failed.delete('store');
+    const damaged = stored === undefined ? [] : await records.listDamaged();
     const others = (await listFleets(fleets.store)).filter((name) => !running.includes(name));
     // Counts an unreadable fleet as unfinished, so that `continueFleet` reports the error and the other fleets are still listed.
     const unfinished = await inBatches(others, sideBySide, (name) =>
@@ -113,7 +116,13 @@ export function createWorkflowKeeper(deps: Deps) {
     );
     const clusters = (stored ?? []).filter(needsWorkflow).map(({ identity }) => identity.name);
     const fleetNames = [...running, ...unfinished.flat()];
-    return { stored: stored ?? [], clusters, fleetNames, ids: [...clusters.map(workflow.idOf), ...fleetNames.map(fleets.workflow.idOf)] };
+    return {
+      stored: stored ?? [],
+      damaged,
+      clusters,
+      fleetNames,
+      ids: [...clusters.map(workflow.idOf), ...fleetNames.map(fleets.workflow.idOf)],
+    };
   };
 
   /** Lists the clusters and fleets that need a workflow or have one. `current` has the IDs of the open runs that no older version started. */
@@ -122,8 +131,10 @@ export function createWorkflowKeeper(deps: Deps) {
     const current = new Set(open.filter(({ generation }) => generation !== 'older').map(({ workflowId }) => workflowId));
     const namesOf = ({ type, idOf }: FleetDeps['workflow']) =>
       open.filter((run) => run.type === type).map(({ workflowId }) => workflowId.slice(idOf('').length));
-    const { stored, clusters, fleetNames } = await listStored(namesOf(fleets.workflow));
-    return { open, stored, current, clusters: [...new Set([...clusters, ...namesOf(workflow)])], fleetNames };
+    const { stored, damaged, clusters, fleetNames } = await listStored(namesOf(fleets.workflow));
+    const unread = damaged.map(({ name }) => name);
+    for (const name of unread) current.delete(workflow.idOf(name));
+    return { open, stored, current, clusters: [...new Set([...clusters, ...unread, ...namesOf(workflow)])], fleetNames };
   };
 
   /** @param isAsked a person waits for the result, so a workflow that has only just ended must not be missed in Temporal's list */
@@ -158,7 +169,7 @@ export function createWorkflowKeeper(deps: Deps) {
     inTurn(never, () => round(isAsked)).then(() => void failed.delete('installation'), noteFailure('installation'));
 
   const listUnmanaged = async (): Promise<readonly Unmanaged[]> => {
-    const { stored, ids } = await listStored();
+    const { stored, damaged, ids } = await listStored();
     const missing = (await inBatches(ids, sideBySide, async (id) => ((await hasWorkflow(id)) ? [] : [id]))).flat();
     // Reads the store again, because a workflow may have ended in order meanwhile.
     const needed = new Set(missing.length === 0 ? [] : (await listStored()).ids);
@@ -174,7 +185,11 @@ export function createWorkflowKeeper(deps: Deps) {
         : [{ subject: workflow.idOf(identity.name), reason: `has moved on: ${work.movedOn.reasons.join('; ')}`, hasMovedOn: true }],
     );
     const unread = failed.has('store') ? [{ subject: 'store', reason: `cannot be read: ${failed.get('store')}`, hasMovedOn: false }] : [];
-    return [...unread, ...found, ...moved];
+    const broken = [
+      ...damaged.map(({ name, problem }) => ({ subject: workflow.idOf(name), reason: problem })),
+      ...(failed.has('store') ? [] : await deps.listDamaged()),
+    ].map(({ subject, reason }): Unmanaged => ({ subject, reason: `cannot be read: ${reason}`, hasMovedOn: false, isDamaged: true }));
+    return [...unread, ...broken, ...found, ...moved];
   };
 
   return {

@@ -1,10 +1,11 @@
 import { z } from 'zod';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Store } from '../seams/store.ts';
-import { parseJson } from '../store/store-json.ts';
+import { ifDamaged } from '../store/errors.ts';
+import { listIntact, readJson } from '../store/store-json.ts';
 import { AllocationError } from './errors.ts';
 
-/** Selects the store's claims of either subnets or ports on one provider host. */
+/** Selects the store's claims of either subnets or ports on one provider host. A damaged claim is left out, and its value stays taken. */
 export type ClaimScope = { readonly store: Store; readonly kind: 'subnets' | 'ports'; readonly host: string };
 
 /**
@@ -16,9 +17,7 @@ type Claim = z.infer<typeof claimSchema>;
 
 /** Lists the claims of all clusters, of one kind and on one provider host. */
 export async function listClaims(scope: ClaimScope): Promise<readonly Claim[]> {
-  const keys = await scope.store.list(`${folder(scope)}/`);
-  const claims = await Promise.all(keys.map((key) => readClaim(scope.store, key)));
-  return claims.filter((claim) => claim !== undefined);
+  return listIntact(scope.store, `${folder(scope)}/`, claimSchema);
 }
 
 /** Lists the provider hosts on which any cluster of the store has claimed a subnet. */
@@ -44,7 +43,7 @@ export async function claimValue(
   const claim: Claim = { value, clusterUid: cluster.uid, cluster: cluster.name, name };
   const key = claimKey(scope, value);
   if (await scope.store.createIfAbsent(key, Buffer.from(`${JSON.stringify(claim)}\n`))) return true;
-  const existing = await readClaim(scope.store, key);
+  const existing = await readJson(scope.store, key, claimSchema).catch(ifDamaged(undefined));
   return existing?.clusterUid === cluster.uid && existing.name === name;
 }
 
@@ -69,15 +68,6 @@ export async function releaseClaims(
   const own = (await listClaims(scope)).filter((claim) => claim.clusterUid === clusterUid && which(claim));
   await Promise.all(own.map((claim) => scope.store.delete(claimKey(scope, claim.value))));
   return own.map((claim) => `claim ${scope.kind.slice(0, -1)} ${claim.value}`);
-}
-
-/** Reads the claim of a subnet or port. Returns undefined if it was deleted since its key was listed. */
-async function readClaim(store: Store, key: string): Promise<Claim | undefined> {
-  const bytes = await store.get(key);
-  if (bytes === undefined) return undefined;
-  const claim = claimSchema.safeParse(parseJson(bytes));
-  if (claim.success) return claim.data;
-  throw new Error(`store key ${key} does not contain a valid claim. Nothing was changed; inspect it before you delete it.`);
 }
 
 function claimKey(scope: ClaimScope, value: string): string {

@@ -40,7 +40,7 @@ export function createHostAddresses(deps: {
   const claim = async (cluster: ClusterIdentity, requests: readonly HostRequest[]): Promise<void> => {
     let left = requests;
     while (left.length > 0) {
-      const pools = await inventory.pools.list();
+      const pools = await inventory.pools.list(cluster);
       const { chosen, without } = chooseHosts(
         left.map((request) => withSpec(request, cluster, pools)),
         await inventory.list(),

@@ -163,7 +163,7 @@ export function createInventoryActivities(deps: {
 
     /** Forgets a pool's provisioner and its secrets. Returns false if the store has no such pool. @throws PoolInUseError */
     async removePool({ name }: { readonly name: string }): Promise<boolean> {
-      const pool = (await inventory.pools.list()).find((each) => each.name === name);
+      const pool = (await inventory.pools.list({ pool: name })).find((each) => each.name === name);
       if (pool === undefined) return false;
       const users = [...pool.uses, ...pool.orders].map(({ cluster }) => cluster.name || 'no cluster');
       if (users.length > 0) throw new PoolInUseError(name, [...new Set(users)]);

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { JumpLogin } from '../../api/host-pool.ts';
+import { providerOf } from '../../api/provider-name.ts';
 import type { Host, HostClaim, HostEntry, MadeMachine } from '../../domain/hosts/host.ts';
 import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import { describeAddress, type HostAndPort } from '../../domain/network/reach.ts';
@@ -10,9 +11,10 @@ import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import type { Store } from '../seams/store.ts';
 import type { Jump } from '../ssh/connection.ts';
 import { createJumpHosts, type JumpHosts } from '../ssh/jump-hosts.ts';
-import { StoreVersionError } from '../store/errors.ts';
+import { createClusterRecords } from '../store/cluster-records.ts';
+import { ifDamaged, StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
-import { encodeJson, parseJson } from '../store/store-json.ts';
+import { encodeJson, parseJson, readEach, unknownFormat, type Damaged } from '../store/store-json.ts';
 import { HostInUseError, HostNotClaimedError, HostNotFoundError } from './errors.ts';
 import { createStoredProbes, type StoredProbes } from '../probes/stored-probes.ts';
 import { createPools, type Pools } from '../provisioner/pools.ts';
@@ -31,8 +33,13 @@ export type Inventory = {
   readonly probes: StoredProbes;
   /** The worker's connections to the hosts' jump hosts. */
   readonly jumpHosts: JumpHosts;
+  /** Leaves out damaged hosts, so no cluster gets one and nothing cleans one. */
   list(): Promise<readonly HostEntry[]>;
-  /** Lists the hosts that the cluster has claimed, for Machines or its load balancer. */
+  listDamaged(): Promise<readonly Damaged[]>;
+  /**
+   * Lists the hosts that the cluster has claimed, for Machines or its load balancer.
+   * @throws StoreVersionError if a damaged host may be one of them, because its Machine would otherwise seem to be gone
+   */
   listOf(cluster: Pick<ClusterIdentity, 'uid'>): Promise<readonly HostEntry[]>;
   /** @throws HostNotFoundError */
   find(name: string): Promise<HostEntry>;
@@ -113,7 +120,7 @@ export function createInventory({
     if (bytes === undefined) return undefined;
     const value = parseJson(bytes);
     if (isValid(value)) return value;
-    throw new StoreVersionError(`${key} has an unknown format. Nothing was changed. Use the Slipway version that wrote it.`);
+    throw unknownFormat(key);
   };
   const findClaim = (name: string): Promise<HostClaim | undefined> => read(claimKey(name), isClaim);
   const findEntry = async (name: string): Promise<HostEntry | undefined> => {
@@ -148,18 +155,37 @@ export function createInventory({
   };
   /** The hosts of the latest `list`. `findAt` takes only a name from them, so that a new SSH connection reads one host and not all. */
   let listed: readonly HostEntry[] = [];
-  const list: Inventory['list'] = async () => {
+  const readAll = async () => {
     const names = (await store.list('hosts/')).flatMap((key) => /^hosts\/([^/]+)\/host\.json$/.exec(key)?.[1] ?? []);
-    const entries = await Promise.all(names.map(findEntry));
-    listed = entries.filter((entry) => entry !== undefined);
-    return listed;
+    const all = await readEach(names, findEntry);
+    listed = all.intact;
+    return all;
+  };
+  const list: Inventory['list'] = async () => (await readAll()).intact;
+  /** If the claim itself is damaged, it may be that of any cluster that names the host's address, or has a Machine without a host. */
+  const mayBeOf = async (uid: string, name: string, own: readonly HostEntry[]): Promise<boolean> => {
+    const claim = await findClaim(name).catch(ifDamaged('damaged' as const));
+    if (claim !== 'damaged') return claim?.cluster.uid === uid;
+    const { machines = [], allocation = {} } = (await createClusterRecords(store).load(uid)) ?? {};
+    const host = await read(hostKey(name), isHost).catch(ifDamaged(undefined));
+    const claimed = new Set(own.map((entry) => entry.claim?.machine));
+    const lacksHost = machines.some(
+      (machine) => providerOf(machine.infrastructure) === 'ssh' && machine.address !== undefined && !claimed.has(machine.name),
+    );
+    return lacksHost || (host !== undefined && JSON.stringify(allocation).includes(JSON.stringify(host.address)));
   };
   return {
     pools: createPools({ store, box, now, onSaved: onPoolSaved }),
     probes: createStoredProbes({ store, box }),
     jumpHosts,
     list,
-    listOf: async ({ uid }) => (await list()).filter(({ claim }) => claim?.cluster.uid === uid),
+    listDamaged: async () => (await readAll()).damaged,
+    async listOf({ uid }) {
+      const { intact, damaged } = await readAll();
+      const own = intact.filter(({ claim }) => claim?.cluster.uid === uid);
+      for (const { name, problem } of damaged) if (await mayBeOf(uid, name, own)) throw new StoreVersionError(problem);
+      return own;
+    },
     find,
     async findAt({ host: address, port, hostKey: key }) {
       const isThere = ({ host }: HostEntry): boolean => host.hostKey === key && host.address === address && host.port === port;

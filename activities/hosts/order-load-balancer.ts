@@ -22,7 +22,7 @@ export async function orderLoadBalancer(
   cluster: ClusterIdentity,
   { pool, replicas, machines }: Ordered & { readonly machines: readonly HostRequest[] },
 ): Promise<void> {
-  const pools = await inventory.pools.list();
+  const pools = await inventory.pools.list(cluster);
   const state = pools.find(({ name }) => name === pool);
   if (state === undefined) {
     throw new NoHostError(cluster.name, `its load balancer needs the pool ${pool}, and no pool of this name has a provisioner`);

@@ -43,7 +43,7 @@ export async function checkOrderedHosts(deps: HostDeps, scope: ClusterScope, sig
   const gap = await findGap(deps, scope, signal);
   if (gap === undefined) return undefined;
   const request = requestFrom(gap.pool);
-  const pools = await inventory.pools.list();
+  const pools = await inventory.pools.list(cluster);
   const { action, order, discard, reasons } = decideSupply(cluster, [request], { pools, hosts: await inventory.list() });
   const spec = findSpec(request, cluster, pools)?.spec;
   if (spec !== undefined) await inventory.pools.noteWanted(gap.pool, cluster.uid, spec);
@@ -101,7 +101,7 @@ function requestFrom(pool: string): HostRequest {
 /** Returns undefined if nothing is to be replaced now. Reads only the store while no host is missing or suspect. */
 async function findGap(deps: HostDeps, { cluster, allocation }: ClusterScope, signal: AbortSignal): Promise<Gap | undefined> {
   const { inventory } = deps;
-  const pool = (await inventory.pools.list()).find(({ uses }) =>
+  const pool = (await inventory.pools.list(cluster)).find(({ uses }) =>
     uses.some((use) => use.cluster.uid === cluster.uid && use.prepared?.endpoint !== undefined),
   );
   if (pool === undefined) return undefined;

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { ifDamaged } from '../store/errors.ts';
 import type { Probe } from '../../api/probe.ts';
 import {
   addResult,
@@ -56,7 +57,7 @@ export function createProber(deps: {
         });
       });
     });
-    return (await Promise.all(ofClusters)).flat();
+    return (await Promise.all(ofClusters.map((wanted) => wanted.catch(ifDamaged([]))))).flat();
   };
 
   const keepProbing = async (each: Running): Promise<void> => {

@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { PoolProbes, Probe } from '../../api/probe.ts';
 import type { Store } from '../seams/store.ts';
-import { StoreVersionError } from '../store/errors.ts';
+import { ifDamaged, StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
-import { encodeJson, parseJson } from '../store/store-json.ts';
+import { encodeJson, parseJson, readEach } from '../store/store-json.ts';
 
 export type StoredProbes = ReturnType<typeof createStoredProbes>;
 
@@ -25,11 +25,11 @@ export function createStoredProbes({ store, box }: { readonly store: Store; read
     load,
     async list(): Promise<readonly PoolProbes[]> {
       const pools = (await store.list(prefix)).map((key) => key.slice(prefix.length));
-      return Promise.all(pools.map(async (pool) => ({ pool, probes: await load(pool) })));
+      return (await readEach(pools, async (pool) => ({ pool, probes: await load(pool) }))).intact;
     },
     /** Replaces a pool's probes, unless `dryRun` is set. Returns true if they differ from the stored ones. */
     async save({ pool, probes }: PoolProbes, { dryRun = false } = {}): Promise<boolean> {
-      const isChanged = !isDeepStrictEqual(await load(pool), probes);
+      const isChanged = !isDeepStrictEqual(await load(pool).catch(ifDamaged(undefined)), probes);
       if (!isChanged || dryRun) return isChanged;
       const key = prefix + pool;
       await (probes.length === 0 ? store.delete(key) : store.put(key, box.encrypt(encodeJson({ schemaVersion: 1, probes }), key)));

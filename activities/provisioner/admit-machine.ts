@@ -72,7 +72,7 @@ export async function admitMachine(
 }
 
 async function listOrdersBeside(inventory: Inventory, { pool, cluster }: Order): Promise<readonly Order[]> {
-  const state = (await inventory.pools.list()).find(({ name }) => name === pool);
+  const state = (await inventory.pools.list({ pool })).find(({ name }) => name === pool);
   return state?.orders.filter((order) => order.cluster.uid === cluster.uid) ?? [];
 }
 

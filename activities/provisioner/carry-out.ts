@@ -66,7 +66,7 @@ export async function compareWithCloud(context: PoolContext): Promise<string> {
     const machines = await listOfPool(inventory, context, signal);
     // Reads the pool's ordered machines again, because they may have changed during the provisioner's listing. A machine that appears in
     // either read counts as ordered.
-    const after = (await inventory.pools.list()).find(({ name }) => name === pool.name);
+    const after = (await inventory.pools.list({ pool: pool.name })).find(({ name }) => name === pool.name);
     if (after === undefined) return 'the pool is removed';
     // Only a machine that existed throughout the listing must be in it.
     const lasting = state.orders.filter(({ id }) => after.orders.some((order) => order.id === id && order.machine !== undefined));

@@ -15,7 +15,7 @@ import { HostsOrderedError, NotProvisionedError } from './errors.ts';
  */
 export async function requireHosts(inventory: Inventory, cluster: ClusterIdentity, requests: readonly HostRequest[]): Promise<void> {
   // Reads the provisioner's open orders before the host inventory, so that a machine delivered between the two reads is not missed.
-  const pools = await inventory.pools.list();
+  const pools = await inventory.pools.list(cluster);
   const { action, order, discard, reasons } = decideSupply(cluster, requests, { pools, hosts: await inventory.list() });
   const why = reasons.join('; ');
   if (action === 'claim') return;
@@ -62,7 +62,7 @@ export async function removeUnknown(inventory: Inventory, id: string): Promise<s
 export async function untilCleanedUp(inventory: Inventory, cluster: ClusterIdentity, signal: AbortSignal): Promise<void> {
   const since = Date.now();
   for (;;) {
-    const left = (await inventory.pools.list())
+    const left = (await inventory.pools.list(cluster))
       .flatMap(({ orders, uses }) => [...orders, ...uses])
       .filter((each) => each.cluster.uid === cluster.uid);
     if (left.length === 0) return;

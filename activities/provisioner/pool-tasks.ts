@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { decidePool, type PoolFacts } from '../../domain/hosts/decide-orders.ts';
 import { listingIfDue, nameTask, withinRoom, type NamedTask } from '../../domain/hosts/named-task.ts';
 import type { Store } from '../seams/store.ts';
+import { ifDamaged } from '../store/errors.ts';
 import { carryOut, compareWithCloud, type PoolContext } from './carry-out.ts';
 import { untilOlderWorkersStop } from './older-workers.ts';
 
@@ -28,7 +29,7 @@ export function createPoolTasks({ inventory, store, records, isTaken, now, every
   const began = now();
 
   const readFacts = async ({ pool: name, idleSince: known }: PoolRequest): Promise<PoolFacts | undefined> => {
-    const pool = (await inventory.pools.list()).find((each) => each.name === name);
+    const pool = (await inventory.pools.list({ pool: name })).find((each) => each.name === name);
     if (pool === undefined) return undefined;
     const hosts = new Map((await inventory.list()).map((entry) => [entry.host.name, entry]));
     const uids = [...new Set([...pool.orders, ...pool.uses].map(({ cluster }) => cluster.uid))];
@@ -39,12 +40,17 @@ export function createPoolTasks({ inventory, store, records, isTaken, now, every
     return { pool, hosts, deleted: new Set(deleted.flat()), wanted: new Set(wanted.map(({ hash }) => hash)), idleSince, now: now() };
   };
 
-  /** A released cluster has a tombstone too, but keeps its machines. */
+  /** A released cluster has a tombstone too, but keeps its machines. So does one whose record is damaged. */
   const isForeign = async (uid: string): Promise<boolean> => (await isTaken(uid)) || (await records.load(uid))?.isReleased === true;
 
   const ownTasks = async (facts: PoolFacts) => {
-    const tasks = decidePool(facts);
-    const taken = await Promise.all(tasks.map((task) => isForeign(('order' in task ? task.order : task.use).cluster.uid)));
+    // A damaged host is missing from the facts, so its machine would count as idle.
+    const hasGaps = facts.pool.orders.some(({ id }) => !facts.hosts.has(id));
+    const damaged = new Set(hasGaps ? (await inventory.listDamaged()).map(({ name }) => name) : []);
+    const tasks = decidePool(facts).filter((task) => !('order' in task && damaged.has(task.order.id)));
+    const taken = await Promise.all(
+      tasks.map((task) => isForeign(('order' in task ? task.order : task.use).cluster.uid).catch(ifDamaged(true))),
+    );
     return tasks.filter((_, index) => taken[index] === false);
   };
 

@@ -8,10 +8,10 @@ import type { ListedMachine, NewStoredOrder, Order, OrderSpec, PoolListing, Pool
 import { nameSuffix } from '../../domain/plan/name-machines.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Store } from '../seams/store.ts';
-import { StoreVersionError } from '../store/errors.ts';
+import { ifDamaged, StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
 import { createSshKey, type SshKey } from '../store/ssh-keys.ts';
-import { encodeJson, parseJson } from '../store/store-json.ts';
+import { encodeJson, parseJson, readEach, unknownFormat, type Damaged } from '../store/store-json.ts';
 
 /**
  * SSH keys of an ordered machine that is not in the inventory yet. The machine boots with `firstHostKey` from its cloud-init user data;
@@ -49,9 +49,7 @@ export function createPools({ store, box, now, onSaved }: Deps) {
     const bytes = await store.get(key);
     if (bytes === undefined) return undefined;
     const read = envelope.safeParse(parseJson(isSecret(key) ? box.decrypt(bytes, key) : bytes));
-    if (!read.success) {
-      throw new StoreVersionError(`${key} has an unknown format. Nothing was changed. Use the Slipway version that wrote it.`);
-    }
+    if (!read.success) throw unknownFormat(key);
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only this file writes these keys, and the version is checked
     return read.data.value as Value;
   };
@@ -63,6 +61,25 @@ export function createPools({ store, box, now, onSaved }: Deps) {
     await Promise.all((await store.list(prefix)).map((key) => store.delete(key)));
   };
   const listKeys = (): Promise<readonly string[]> => store.list('pools/');
+  const readAll = (keys: readonly string[]) =>
+    readEach(
+      keys.flatMap((key) => /^pools\/([^/]+)\/pool$/.exec(key)?.[1] ?? []),
+      async (name): Promise<PoolState | undefined> => {
+        const [saved, orders, uses, listing, seen, gone] = await Promise.all([
+          get<SavedPool>(poolKey(name)),
+          getAll<Order>(keys, `pools/${name}/orders/`),
+          getAll<PoolUse>(keys, `pools/${name}/uses/`),
+          // The pool's next listing replaces a damaged one.
+          get<PoolListing>(`pools/${name}/listing.json`).catch(ifDamaged(undefined)),
+          get<PoolState['seen']>(`pools/${name}/seen.json`).catch(ifDamaged(undefined)),
+          get<PoolState['gone']>(goneKey(name)).catch(ifDamaged(undefined)),
+        ]);
+        if (saved === undefined) return undefined;
+        const { parameters, bastion, minMachines, maxMachines, idleTimeoutMs } = saved.pool.provisioner;
+        const { savedAt } = saved;
+        return { name, savedAt, parameters, minMachines, maxMachines, idleTimeoutMs, orders, uses, ...defined({ bastion, listing, seen, gone }) };
+      },
+    );
 
   /** Stores machine orders under the lowest unused numbers. Returns false if another worker takes one of these numbers first. */
   const addOrders = async (
@@ -87,40 +104,24 @@ export function createPools({ store, box, now, onSaved }: Deps) {
     installation: store.id,
     /** Lists the store keys of all host pools. The list changes whenever a pool is added or a machine is ordered. */
     listKeys,
-    async list(): Promise<readonly PoolState[]> {
+    /**
+     * Lists the pools, without damaged ones.
+     * @param needs the pool, or the UID of the cluster, for which a missing pool would be a wrong answer
+     * @throws StoreVersionError if that pool, or one that the cluster uses, is damaged
+     */
+    async list(needs: { readonly pool?: string; readonly uid?: string } = {}): Promise<readonly PoolState[]> {
       const keys = await listKeys();
-      const saved = await Promise.all(keys.filter((key) => /^pools\/[^/]+\/pool$/.test(key)).map((key) => get<SavedPool>(key)));
-      return Promise.all(
-        saved
-          .filter((each) => each !== undefined)
-          .map(async ({ savedAt, pool: { name, provisioner } }): Promise<PoolState> => {
-            const { parameters, bastion, minMachines, maxMachines, idleTimeoutMs } = provisioner;
-            const [orders, uses, listing, seen, gone] = await Promise.all([
-              getAll<Order>(keys, `pools/${name}/orders/`),
-              getAll<PoolUse>(keys, `pools/${name}/uses/`),
-              get<PoolListing>(`pools/${name}/listing.json`),
-              get<PoolState['seen']>(`pools/${name}/seen.json`),
-              get<PoolState['gone']>(goneKey(name)),
-            ]);
-            return {
-              name,
-              savedAt,
-              parameters,
-              minMachines,
-              maxMachines,
-              idleTimeoutMs,
-              orders,
-              uses,
-              ...defined({ bastion, listing, seen, gone }),
-            };
-          }),
-      );
+      const { intact, damaged } = await readAll(keys);
+      const needed = damaged.find(({ name }) => name === needs.pool || (needs.uid !== undefined && keys.includes(useKey(name, needs.uid))));
+      if (needed !== undefined) throw new StoreVersionError(needed.problem);
+      return intact;
     },
+    listDamaged: async (): Promise<readonly Damaged[]> => (await readAll(await listKeys())).damaged,
     /** Returns the pool with its provisioner's command and secrets. */
     load: async (name: string): Promise<ProvisionedPool | undefined> => (await get<SavedPool>(poolKey(name)))?.pool,
     /** Stores a pool, unless `dryRun` is set. Returns true if the pool is new or differs from the stored one. */
     async save(pool: ProvisionedPool, { dryRun = false } = {}): Promise<boolean> {
-      const differs = !isDeepStrictEqual((await get<SavedPool>(poolKey(pool.name)))?.pool, pool);
+      const differs = !isDeepStrictEqual((await get<SavedPool>(poolKey(pool.name)).catch(ifDamaged(undefined)))?.pool, pool);
       if (dryRun) return differs;
       if (differs) await put(poolKey(pool.name), { pool, savedAt: now() } satisfies SavedPool);
       await onSaved?.(pool.name);
@@ -182,7 +183,8 @@ export function createPools({ store, box, now, onSaved }: Deps) {
      */
     noteWanted: (pool: string, uid: string, { hash }: OrderSpec): Promise<void> =>
       put(`pools/${pool}/wanted/${uid}/${hash}.json`, { hash, at: now() } satisfies Wanted),
-    listWanted: async (pool: string): Promise<readonly Wanted[]> => getAll(await store.list(`pools/${pool}/wanted/`), ''),
+    listWanted: async (pool: string): Promise<readonly Wanted[]> =>
+      (await readEach(await store.list(`pools/${pool}/wanted/`), get<Wanted>)).intact,
   };
 }
 

@@ -69,7 +69,7 @@ async function restore(context: Context, { pools, machines, loadBalancer, isRunn
     await inventory.pools.saveUse(pool.name, { ...use, isRestoring: true });
     const ids = orders.map(({ order }) => order.id);
     if (listed.size === 0 && !isRunning) await inventory.pools.noteGone(pool.name, ids);
-    const states = await inventory.pools.list();
+    const states = await inventory.pools.list({ pool: pool.name });
     const stored = new Set(states.flatMap((state) => state.orders.map(({ id }) => id)));
     const left = orders.filter(({ order }) => !stored.has(order.id)).map((each) => withCurrentHash(each, machines, states));
     if (isRunning) return { pool, use, known: await keepUsed(context, left), newer: [] };

@@ -1,18 +1,23 @@
+import { rename } from 'node:fs/promises';
 import { inBatches } from '../runtime/until-all-ended.ts';
 import type { StoreValues } from '../seams/store.ts';
+import { ifExists } from './atomic-files.ts';
 import { StoreKeyFileError } from './errors.ts';
 import { type KeySource, readKey } from './key-source.ts';
 import { keyIdOf } from './secret-box.ts';
-import { readKeyFile } from './store-key.ts';
+import { createKeyFile, readKeyFile } from './store-key.ts';
+import { readEach } from './store-json.ts';
 import { isKeyOfStore, readFormerKeys, registerKey, unlockStore } from './unlock-store.ts';
+
+/** `count`: secrets that were encrypted again. `damaged`: store keys of those that no key opens, which stay as they are. */
+type KeyChange = { readonly count: number; readonly damaged: readonly string[] };
 
 /**
  * Encrypts the store's secrets with the key in `file`. The store first learns that key and keeps the old one under it, so an interrupted
  * change leaves every secret readable, and a second run finishes it.
- * @returns the number of secrets that were encrypted again
  * @throws StoreKeyFileError
  */
-export async function changeStoreKey(store: StoreValues, source: KeySource, file: string): Promise<number> {
+export async function changeStoreKey(store: StoreValues, source: KeySource, file: string): Promise<KeyChange> {
   const key = await readKeyFile(file);
   if (key === undefined) throw new StoreKeyFileError(`${file} does not exist. Run: slipway store key generate -f FILE`);
   if (!(await isKeyOfStore(store, key))) {
@@ -24,11 +29,38 @@ export async function changeStoreKey(store: StoreValues, source: KeySource, file
   }
   const box = await unlockStore(store, { kind: 'file', path: file, create: false });
   const formerIds = new Set<string | undefined>((await readFormerKeys(store, key)).map(({ keyId }) => keyId));
-  const changed = await inBatches(await store.list(''), 8, async (name) => {
+  const change = async (name: string): Promise<true | undefined> => {
     const value = await store.get(name);
-    if (value === undefined || !formerIds.has(keyIdOf(value))) return false;
+    if (value === undefined || !formerIds.has(keyIdOf(value))) return undefined;
     await store.put(name, box.encrypt(box.decrypt(value, name), name));
     return true;
-  });
-  return changed.filter(Boolean).length;
+  };
+  const results = await inBatches(await store.list(''), 8, (name) => readEach([name], change));
+  return {
+    count: results.flatMap(({ intact }) => intact).length,
+    damaged: results.flatMap(({ damaged }) => damaged.map(({ name }) => name)),
+  };
+}
+
+/** The file of the new key while Slipway changes the key in its own file. */
+const pendingFile = (path: string): string => `${path}.new`;
+
+/** Replaces the key in Slipway's own key file by a new one. Continues an interrupted change with the key of that one. */
+export async function changeOwnKey(store: StoreValues, path: string): Promise<KeyChange> {
+  await createKeyFile(pendingFile(path));
+  return moveToPending(store, path);
+}
+
+/** Finishes a change of Slipway's own key file that was interrupted after the store had learned the new key. */
+export async function finishKeyChange(store: StoreValues, source: KeySource): Promise<void> {
+  if (source.kind !== 'file' || !source.create) return;
+  const pending = await readKeyFile(pendingFile(source.path));
+  if (pending !== undefined && (await isKeyOfStore(store, pending))) await moveToPending(store, source.path);
+}
+
+async function moveToPending(store: StoreValues, path: string): Promise<KeyChange> {
+  const change = await changeStoreKey(store, { kind: 'file', path, create: false }, pendingFile(path));
+  // Another worker of this host may have finished the change meanwhile.
+  await ifExists(rename(pendingFile(path), path));
+  return change;
 }

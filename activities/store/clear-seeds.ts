@@ -2,6 +2,7 @@ import type { ClusterLookup } from '../temporal/lookups.ts';
 import type { ClusterRecords } from './cluster-records.ts';
 import type { ClusterSecrets } from './cluster-secrets.ts';
 import type { ClusterSeed, ClusterSeeds } from './cluster-seeds.ts';
+import { ifDamaged } from './errors.ts';
 
 export type SeedDeps = {
   readonly seeds: ClusterSeeds;
@@ -20,7 +21,7 @@ export type SeedDeps = {
 export async function clearAbandonedSeeds(deps: SeedDeps): Promise<void> {
   for (const seed of await deps.seeds.list()) {
     if (await deps.isUnderWay(seed.attempt)) continue;
-    await concludeSeed(deps, { ...seed, used: await isUsed(deps, seed) });
+    await concludeSeed(deps, { ...seed, used: await isUsed(deps, seed).catch(ifDamaged(true)) });
   }
 }
 

@@ -33,6 +33,14 @@ export async function takeName(store: Store, name: string, uid: string): Promise
   }
 }
 
+/** Returns the name that a UID is reserved for. Reads all names, so it is only for clusters whose record cannot tell. */
+export async function findName(store: Store, uid: string): Promise<string | undefined> {
+  for (const key of await store.list('names/')) {
+    if (Buffer.from((await store.get(key)) ?? []).toString('utf8') === uid) return key.split('/')[1];
+  }
+  return undefined;
+}
+
 /** Lists all UIDs that the name ever had, newest first, including deleted clusters. */
 export async function listUids(store: Store, name: string): Promise<readonly string[]> {
   const keys = await store.list(`names/${name}/`);

@@ -6,7 +6,6 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { standingOf, type Standing } from '../../domain/state/standing.ts';
-import { StoreVersionError } from './errors.ts';
 import { parseJson } from './store-json.ts';
 
 type OwnField = 'schemaVersion' | 'version' | 'identity' | 'desired' | 'revision' | 'allocation' | 'machines' | 'createdAt';
@@ -65,14 +64,10 @@ const envelopeSchema = z.looseObject({
   createdAt: z.number(),
 });
 
-/** @throws StoreVersionError */
-export function decodeRecord(bytes: Uint8Array, key: string): ClusterRecord {
+/** Returns undefined if the bytes are no record of this schema version. */
+export function decodeRecord(bytes: Uint8Array): ClusterRecord | undefined {
   const value = parseJson(bytes);
-  if (isClusterRecord(value)) return value;
-  throw new StoreVersionError(
-    `${key} is not a cluster record of schema version ${SCHEMA_VERSION}. Nothing was changed. ` +
-      'Use the Slipway that wrote it, or restore it from a copy of the store.',
-  );
+  return isClusterRecord(value) ? value : undefined;
 }
 
 function isClusterRecord(value: unknown): value is ClusterRecord {

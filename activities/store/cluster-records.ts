@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../../api/defined.ts';
 import type { JournalEntry } from '../../domain/journal/journal.ts';
@@ -6,16 +7,19 @@ import type { ClusterIncarnation } from '../../domain/journal/journal-page.ts';
 import { ClusterCache } from '../runtime/cluster-cache.ts';
 import type { Store } from '../seams/store.ts';
 import { appendJournal, readJournal } from './cluster-journal.ts';
-import { listUids, reserveUid, takeName } from './cluster-names.ts';
+import { findName, listUids, reserveUid, takeName } from './cluster-names.ts';
 import { decodeRecord, recordOf, type ClusterRecord } from './cluster-record.ts';
 import { listRevisions, putRevision, saveRevision, type ClusterRevision } from './cluster-revisions.ts';
 import { createClusterSeeds } from './cluster-seeds.ts';
-import { RecordConflictError } from './errors.ts';
+import { ifDamaged, isDamage, RecordConflictError, StoreVersionError } from './errors.ts';
 import { assertReferencesOnly } from './secret-references.ts';
 import { encodeJson, parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 import { markDeleted, readDeletedAt, readTombstone, tombstoneKey } from './tombstones.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
+
+/** A live cluster whose newest record cannot be read. `name` is its UID if the store has lost the name too. */
+export type DamagedRecord = { readonly uid: string; readonly name: string; readonly version: number; readonly problem: string };
 
 export type ClusterRecords = {
   /**
@@ -24,15 +28,20 @@ export type ClusterRecords = {
    * @throws PlainSecretError
    */
   save(record: ClusterRecord): Promise<'saved' | 'superseded'>;
+  /** @throws StoreVersionError if the record is damaged, which must never be taken for a missing cluster */
   load(uid: string): Promise<ClusterRecord | undefined>;
-  /** Returns the live cluster of this name. @throws RecordConflictError if there are two */
+  /** Returns the live cluster of this name. @throws RecordConflictError if there are two, StoreVersionError */
   findByName(name: string): Promise<ClusterRecord | undefined>;
   /** Lists all clusters that ever had this name, newest first. Leaves out UIDs that were reserved but never recorded. */
   listByName(name: string): Promise<readonly ClusterIncarnation[]>;
-  /** Lists the live clusters, sorted by UID. Reads only the records that have changed since this process last read them. */
+  /** Lists the live clusters with intact records, sorted by UID. Reads only the records that have changed since this process last read them. */
   list(): Promise<readonly ClusterRecord[]>;
   /** Like `list`, and also the clusters whose deletion or release has not reached its last phase, which removes their secrets. */
   listUnended(): Promise<readonly ClusterRecord[]>;
+  /** Lists the live clusters that `list` leaves out; with `name`, only those of that name. */
+  listDamaged(name?: string): Promise<readonly DamagedRecord[]>;
+  /** Saves `record` in place of a damaged one. The damaged bytes stay in the store, outside the cluster's records. */
+  replaceDamaged(record: ClusterRecord): Promise<void>;
   /** Lists the live clusters whose records have alerts, without reading the others. */
   listAlerted(): Promise<readonly ClusterRecord[]>;
   /** Returns the UID reserved for this cluster name. Reserves a new UID if there is none or if its cluster was deleted. */
@@ -89,7 +98,8 @@ export function createClusterRecords(store: Store): ClusterRecords {
       if (before?.key === newest) return before.record;
       const bytes = await store.get(newest);
       if (bytes === undefined) continue;
-      const record = decodeRecord(bytes, newest);
+      const record = decodeRecord(bytes);
+      if (record === undefined) throw damaged(newest, await findName(store, uid));
       known.set(uid, { key: newest, record });
       return record;
     }
@@ -105,14 +115,34 @@ export function createClusterRecords(store: Store): ClusterRecords {
     return { ...live, ...tombstone };
   };
 
-  const list = async ({ withEnding = false } = {}): Promise<readonly ClusterRecord[]> => {
+  /** Returns the UID of each live cluster with the key of its newest record. */
+  const listLive = async ({ withEnding = false } = {}) => {
     const keys = new Set(await store.list('clusters/'));
     // The store lists keys in sorted order, so the last key of each cluster is its newest record.
     const newest = new Map([...keys].flatMap((key) => (RECORD_KEY.exec(key)?.slice(1) ?? []).map((uid) => [uid, key] as const)));
     const isEnding = (uid: string): boolean => withEnding && keys.has(clusterKey(uid, 'secrets', 'pki'));
-    const live = [...newest].filter(([uid]) => !keys.has(tombstoneKey(uid)) || isEnding(uid));
-    const records = await Promise.all(live.map(async ([uid, key]) => (known.get(uid)?.key === key ? known.get(uid)?.record : load(uid))));
-    return records.filter((record) => record !== undefined);
+    return [...newest].filter(([uid]) => !keys.has(tombstoneKey(uid)) || isEnding(uid));
+  };
+
+  const list = async (options?: Parameters<typeof listLive>[0]): Promise<readonly ClusterRecord[]> => {
+    const records = (await listLive(options)).map(async ([uid, key]) =>
+      known.get(uid)?.key === key ? known.get(uid)?.record : load(uid).catch(ifDamaged(undefined)),
+    );
+    return (await Promise.all(records)).filter((record) => record !== undefined);
+  };
+
+  /** Skips a deleted cluster, so that its record, even a damaged one, does not concern the next cluster of its name. */
+  const loadLive = async (uid: string) => ((await self.isDeleted(uid)) ? undefined : load(uid));
+
+  const findDamage = async (uid: string, name: string | undefined): Promise<readonly DamagedRecord[]> => {
+    try {
+      await loadLive(uid);
+      return [];
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+      const version = Number.parseInt(basename((await versionKeys(uid)).at(-1) ?? ''), 10);
+      return [{ uid, name: name ?? (await findName(store, uid)) ?? uid, version, problem: error.message }];
+    }
   };
 
   const self: ClusterRecords = {
@@ -148,6 +178,26 @@ export function createClusterRecords(store: Store): ClusterRecords {
     load,
     list: () => list(),
     listUnended: () => list({ withEnding: true }),
+    async listDamaged(name) {
+      const uids =
+        name === undefined
+          ? (await listLive()).flatMap(([uid, key]) => (known.get(uid)?.key === key ? [] : [uid]))
+          : await listUids(store, name);
+      return (await Promise.all(uids.map((uid) => findDamage(uid, name)))).flat();
+    },
+    async replaceDamaged(record) {
+      const { uid } = record.identity;
+      const bad: string[] = [];
+      for (const key of await versionKeys(uid)) {
+        const bytes = await store.get(key);
+        if (bytes === undefined || decodeRecord(bytes) !== undefined) continue;
+        await store.put(clusterKey(uid, 'damaged', basename(key)), bytes);
+        bad.push(key);
+      }
+      // Writes before it deletes, so that the cluster is never without a record.
+      await store.put(recordKey(record), encodeJson(record));
+      for (const key of bad) if (key !== recordKey(record)) await store.delete(key);
+    },
     async listAlerted() {
       const found = (await store.list(ALERTED)).map(async (key) => {
         const record = await load(key.slice(ALERTED.length));
@@ -155,13 +205,13 @@ export function createClusterRecords(store: Store): ClusterRecords {
         await store.delete(key);
         return undefined;
       });
-      return (await Promise.all(found)).filter((record) => record !== undefined);
+      return (await Promise.all(found.map((record) => record.catch(ifDamaged(undefined))))).filter((record) => record !== undefined);
     },
     async findByName(name) {
       // A cluster that is being created from a backup is first listed as pending, and only later under its name. Reading the pending list
       // first finds the cluster in either state.
       const seeded = (await createClusterSeeds(store).list()).filter((seed) => seed.name === name).map(({ uid }) => uid);
-      const records = await Promise.all([...new Set([...seeded, ...(await listUids(store, name))])].toSorted().map(load));
+      const records = await Promise.all([...new Set([...seeded, ...(await listUids(store, name))])].toSorted().map(loadLive));
       const live = records.filter((record) => record !== undefined).filter(({ deletedAt }) => deletedAt === undefined);
       if (live.length > 1) {
         const uids = live.map((record) => record.identity.uid).join(', ');
@@ -173,10 +223,11 @@ export function createClusterRecords(store: Store): ClusterRecords {
       return live[0];
     },
     async listByName(name) {
-      const records = await Promise.all((await listUids(store, name)).map(load));
-      return records
-        .filter((record) => record !== undefined)
-        .map(({ identity, createdAt, deletedAt, isReleased }) => ({ uid: identity.uid, createdAt, ...defined({ deletedAt, isReleased }) }));
+      const found = (await listUids(store, name)).map(async (uid) => {
+        const record = await load(uid).catch(ifDamaged({ createdAt: undefined }));
+        return record === undefined ? [] : [{ uid, ...defined({ createdAt: record.createdAt }), ...(await readTombstone(store, uid)) }];
+      });
+      return (await Promise.all(found)).flat();
     },
     saveRevision: (uid, revision, content) => saveRevision(store, uid, { revision, ...content }),
     listRevisions: (uid) => listRevisions(store, uid),
@@ -192,6 +243,13 @@ export function createClusterRecords(store: Store): ClusterRecords {
     readJournal: (uid) => readJournal(store, uid),
   };
   return self;
+}
+
+function damaged(key: string, name = 'NAME'): StoreVersionError {
+  return new StoreVersionError(
+    `the record of cluster ${name} is damaged: ${key} is not a cluster record of schema version 1. Nothing was changed. ` +
+      `Restore its folder from a copy of the store, or take the cluster from its newest backup: slipway adopt cluster/${name} --key FILE`,
+  );
 }
 
 /** Pads the version with zeros, so that keys sort by number. */

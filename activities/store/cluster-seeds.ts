@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Store } from '../seams/store.ts';
-import { encodeJson, listJson } from './store-json.ts';
+import { encodeJson, listIntact } from './store-json.ts';
 
 /** A cluster that is being created from a backup and has no record yet. `attempt` identifies the workflow run that creates it. */
 export type ClusterSeed = z.output<typeof seedSchema>;
@@ -17,7 +17,7 @@ export function createClusterSeeds(store: Store) {
     /** Records that secrets are being stored for a new cluster. Repeating this in the same workflow run changes nothing. */
     begin: (seed: ClusterSeed) => store.put(seedKey(seed.uid), encodeJson(seed)),
     end: (uid: string) => store.delete(seedKey(uid)),
-    list: () => listJson(store, 'seeds/', seedSchema),
+    list: () => listIntact(store, 'seeds/', seedSchema),
   };
 }
 

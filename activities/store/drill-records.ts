@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import { encodeJson, listJson, readJson } from './store-json.ts';
+import { encodeJson, listIntact, readJson } from './store-json.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Drill, DrillRecord } from '../../domain/backup/drill.ts';
 import type { Store } from '../seams/store.ts';
+import { ifDamaged } from './errors.ts';
 import { readDeletedAt } from './tombstones.ts';
 
 const schema = z.object({
@@ -17,7 +18,8 @@ export type DrillRecords = ReturnType<typeof createDrillRecords>;
 const keyOf = (uid: string): string => `drills/${uid}.json`;
 
 export function createDrillRecords(store: Store) {
-  const find = (uid: string): Promise<DrillRecord | undefined> => readJson(store, keyOf(uid), schema);
+  // The next drill replaces a damaged record.
+  const find = (uid: string): Promise<DrillRecord | undefined> => readJson(store, keyOf(uid), schema).catch(ifDamaged(undefined));
   return {
     find,
     async save({ name, uid }: ClusterIdentity, last: Drill): Promise<void> {
@@ -27,7 +29,7 @@ export function createDrillRecords(store: Store) {
     /** Returns by cluster name when a drill last passed, in epoch milliseconds. It is 0 if none has, or if the cluster is deleted. */
     async listPassed(): Promise<ReadonlyMap<string, number>> {
       const passed = new Map<string, number>();
-      for (const { cluster, passedAt = 0 } of await listJson(store, 'drills/', schema)) {
+      for (const { cluster, passedAt = 0 } of await listIntact(store, 'drills/', schema)) {
         const isDeleted = (await readDeletedAt(store, cluster.uid)) !== undefined;
         passed.set(cluster.name, isDeleted ? (passed.get(cluster.name) ?? 0) : passedAt);
       }

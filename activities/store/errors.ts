@@ -10,9 +10,22 @@ export class StoreUnavailableError extends Error {
   override readonly name = 'StoreUnavailableError';
 }
 
-/** A value in the store is unreadable, because a newer Slipway version or another program wrote it. Nothing was changed. */
+/** A value in the store is unreadable, because it is damaged or a newer Slipway version wrote it. Nothing was changed. */
 export class StoreVersionError extends FinalError {
   override readonly name = 'StoreVersionError';
+}
+
+/** True if the error concerns one value of the store, which cannot be parsed or decrypted. */
+export function isDamage(error: unknown): error is StoreVersionError | SecretBoxError {
+  return error instanceof StoreVersionError || error instanceof SecretBoxError;
+}
+
+/** Returns a handler for `catch` that answers `fallback` for a damaged value, so that a walk of the store goes on with the others. */
+export function ifDamaged<T>(fallback: T): (error: unknown) => T {
+  return (error) => {
+    if (isDamage(error)) return fallback;
+    throw error;
+  };
 }
 
 /** The store's encryption key is missing, malformed, readable for other users, or the key of another store. */

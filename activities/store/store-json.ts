@@ -1,6 +1,6 @@
 import type { ZodType } from 'zod';
 import type { Store } from '../seams/store.ts';
-import { StoreVersionError } from './errors.ts';
+import { isDamage, StoreVersionError } from './errors.ts';
 
 /** Encodes a value as one line of JSON, so that users can read it in the store. */
 export function encodeJson(value: unknown): Uint8Array {
@@ -22,8 +22,12 @@ export async function readJson<T>(store: Pick<Store, 'get'>, key: string, schema
   if (bytes === undefined) return undefined;
   const parsed = schema.safeParse(parseJson(bytes));
   if (parsed.success) return parsed.data;
-  throw new StoreVersionError(
-    `${key} in the store has an unknown format. Nothing was changed. Use the Slipway version that wrote it, or restore it from a copy of the store.`,
+  throw unknownFormat(key);
+}
+
+export function unknownFormat(key: string): StoreVersionError {
+  return new StoreVersionError(
+    `${key} in the store is damaged, or has an unknown format. Nothing was changed. Restore it from a copy of the store, or use the Slipway version that wrote it.`,
   );
 }
 
@@ -31,4 +35,24 @@ export async function readJson<T>(store: Pick<Store, 'get'>, key: string, schema
 export async function listJson<T>(store: Pick<Store, 'get' | 'list'>, prefix: string, schema: ZodType<T>): Promise<readonly T[]> {
   const values = await Promise.all((await store.list(prefix)).map((key) => readJson(store, key, schema)));
   return values.filter((value) => value !== undefined);
+}
+
+/** A host or pool whose record cannot be read. */
+export type Damaged = { readonly name: string; readonly problem: string };
+
+/** Reads each of the named things by itself, so that a damaged one does not hide the others. */
+export async function readEach<T>(names: readonly string[], read: (name: string) => Promise<T | undefined>) {
+  const damaged: Damaged[] = [];
+  const reading = names.map((name) =>
+    read(name).catch((error: unknown): undefined => {
+      if (!isDamage(error)) throw error;
+      damaged.push({ name, problem: error.message });
+    }),
+  );
+  return { intact: (await Promise.all(reading)).filter((value) => value !== undefined), damaged };
+}
+
+/** Like `listJson`, for values of different clusters: leaves out the damaged ones. */
+export async function listIntact<T>(store: Pick<Store, 'get' | 'list'>, prefix: string, schema: ZodType<T>): Promise<readonly T[]> {
+  return (await readEach(await store.list(prefix), (key) => readJson(store, key, schema))).intact;
 }

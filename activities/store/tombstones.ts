@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Store } from '../seams/store.ts';
-import { ClusterDeletedError } from './errors.ts';
+import { ClusterDeletedError, ifDamaged } from './errors.ts';
 import { encodeJson, readJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 
@@ -11,8 +11,9 @@ export async function markDeleted(store: Store, uid: string, at: number, how?: '
   await store.createIfAbsent(tombstoneKey(uid), encodeJson({ deletedAt: at, ...(how === 'released' && { isReleased: true }) }));
 }
 
+/** A damaged tombstone counts as that of a released cluster, so that none of its machines is deleted on a guess. */
 export function readTombstone(store: Store, uid: string): Promise<z.output<typeof tombstoneSchema> | undefined> {
-  return readJson(store, tombstoneKey(uid), tombstoneSchema);
+  return readJson(store, tombstoneKey(uid), tombstoneSchema).catch(ifDamaged({ deletedAt: 0, isReleased: true } as const));
 }
 
 /** Returns when the cluster was deleted, in epoch milliseconds, or undefined if it exists. */

@@ -37,6 +37,12 @@ export async function unlockStore(store: StoreValues, source: KeySource): Promis
   if (recorded === undefined) await store.createIfAbsent(MARK_KEY, encodeJson(own));
   const mark = recorded ?? (await readJson(store, MARK_KEY, markSchema)) ?? own;
   if (mark.fingerprint === own.fingerprint) return createChangedBox(key, await readFormerKeys(store, key));
+  if (mark.keyId !== key.keyId && (await store.get(formerKeysOf(mark))) !== undefined) {
+    throw new StoreKeyFileError(
+      `"slipway store key change" has given the store key ${mark.keyId}, and ${describeSource(source)} holds key ${key.keyId}. Nothing was changed. ` +
+        'Set SLIPWAY_STORE_KEY_FILE to the file with the new key. If the change was interrupted, first run it again with that file.',
+    );
+  }
   if (!madeFile) throw other([mark.keyId]);
   // A worker on another host has registered its encryption key first. Deletes the key file that this worker just generated, which has not
   // encrypted anything yet.
@@ -67,7 +73,7 @@ export async function readFormerKeys(store: StoreValues, key: StoreKey): Promise
   return lines.map((line) => decodeKey(`the secret ${name}`, line));
 }
 
-const formerKeysOf = ({ keyId }: StoreKey): string => `former-keys/${keyId}`;
+const formerKeysOf = ({ keyId }: Pick<StoreKey, 'keyId'>): string => `former-keys/${keyId}`;
 
 function refusal(keyIds: readonly string[], found: string): StoreKeyFileError {
   if (keyIds.length === 0) {

@@ -1,16 +1,17 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { readVariable } from '../../api/environment.mjs';
 import { storeAddressForms, type StoreAddress } from '../../api/store-address.ts';
 import { ConflictError, UsageError } from '../../client/errors.ts';
 import { localHome, requireStoreAddress, shownStore } from '../../client/local/home.ts';
 import { runningRecord } from '../../client/local/process-record.ts';
 import { shellWord } from '../../client/shell-word.ts';
-import { useSavedVariables } from '../local/saved-variables.ts';
+import { knownVariables, mergeVariables, saveVariables, useSavedVariables } from '../local/saved-variables.ts';
 import { runStoreTool } from '../local/store-tool.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { renderNext } from '../render/next.ts';
-import { writeData, writeStory } from '../terminal.ts';
+import { writeData, writeStory, writeWarning } from '../terminal.ts';
 import { counted } from '../render/text.ts';
 
 type CopyFlags = { readonly from?: string; readonly to?: string; readonly output: OutputFormat };
@@ -50,7 +51,7 @@ export function register(command: Command): void {
 }
 
 async function changeKey({ file }: { readonly file?: string }): Promise<void> {
-  useSavedVariables();
+  const home = useSavedVariables();
   refuseWhileUsed(addressOf(undefined, '').shown, 'and could no longer read it', 'the key was not changed');
   const answer = await runStoreTool(
     { kind: 'changeKey', ...(file !== undefined && { path: resolve(file) }) },
@@ -58,6 +59,19 @@ async function changeKey({ file }: { readonly file?: string }): Promise<void> {
   );
   if (answer.kind !== 'changed') throw new TypeError(`the program that changes the key gave the unexpected answer "${answer.kind}"`);
   writeStory(`encrypted ${counted(answer.count, 'secret')} with the key in ${answer.path}: keep a copy of it, and give it to every worker`);
+  if (answer.damaged.length > 0) {
+    writeWarning(
+      `these secrets were damaged before, and stay as they are: ${answer.damaged.join(', ')}. Restore them from a copy of the store, and change the key again`,
+    );
+  }
+  // A key from a command or from the environment is the owner's to replace.
+  if (file !== undefined && (readVariable('SLIPWAY_STORE_KEY') ?? readVariable('SLIPWAY_STORE_KEY_COMMAND')) === undefined) {
+    const known = knownVariables(home);
+    // The shell may name another store than the installation's own.
+    if (localHome({ ...known, SLIPWAY_HOME: home.root }).store === home.store) {
+      saveVariables(home, mergeVariables(known, { SLIPWAY_STORE_KEY_FILE: answer.path }), known);
+    }
+  }
   writeStory(renderNext([...(file === undefined ? [] : [`export SLIPWAY_STORE_KEY_FILE=${shellWord(answer.path)}`]), 'slipway up']));
 }
 

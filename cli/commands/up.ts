@@ -202,9 +202,9 @@ function tellContinued({ continued, unmanaged }: Awaited<ReturnType<typeof conti
     const subjects = group.map(({ subject }) => subject.replace('/', ' '));
     writeSuccess(`${head}: ${subjects.toSorted().join(', ')}`);
   }
-  for (const { subject, reason, hasMovedOn } of unmanaged) {
+  for (const { subject, reason, hasMovedOn, isDamaged } of unmanaged) {
     const advice = hasMovedOn ? `Slipway changes nothing there until: slipway adopt ${subject}` : 'The worker keeps trying.';
-    writeWarning(`${subject.replace('/', ' ')} ${reason}\n  ${advice}`);
+    writeWarning(`${subject.replace('/', ' ')} ${reason}${isDamaged === true ? '' : `\n  ${advice}`}`);
   }
 }
 

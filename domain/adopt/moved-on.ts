@@ -10,7 +10,12 @@ import { canonicalHash } from '../rollout/canonical-hash.ts';
 export type ClusterMark = Pick<ClusterState, 'operationCount' | 'revision' | 'version'> & {
   /** Template hashes of the Machines, by `keyOf`. */
   readonly templates: Readonly<Record<string, string>>;
+  /** Which keys the cluster has. Undefined in marks of 0.4.0 and earlier. */
+  readonly keys?: KeyAges;
 };
+
+/** `changedAt` of the key ring, and the number of the newest seed for Secrets' keys. Each grows with a rotation, and neither is secret. */
+export type KeyAges = { readonly ring: number; readonly seed: number };
 
 /** Shortens a Machine's name, because Kubernetes limits the size of annotations. */
 const keyOf = ({ name }: Machine): string => canonicalHash(name).slice(0, 8);
@@ -21,9 +26,9 @@ export function markOf({ operationCount, revision, version, machines }: ClusterS
 }
 
 /** Returns a text that differs between two states if the later one needs a new mark. Health reports and notices need none. */
-export function progressOf({ operationCount, revision, rollouts, operations, machines }: ClusterState): string {
+export function progressOf({ operationCount, revision, rollouts, operations, machines, keys }: ClusterState): string {
   const ofMachines = machines.map(({ name, template, phase }) => [name, template, phase === 'Running']);
-  return JSON.stringify([operationCount, revision, rollouts?.said?.count, operations.map(({ phase }) => phase), ofMachines]);
+  return JSON.stringify([operationCount, revision, rollouts?.said?.count, operations.map(({ phase }) => phase), ofMachines, keys]);
 }
 
 /** What a cluster shows of itself. `answers` is false if its API does not tell whether it has a mark. `machines` may be unreadable too. */

@@ -78,7 +78,9 @@ export function lacksSave(stored: Stored | undefined, { state, after = 0, isDone
 function overOlderStore(stored: Stored | undefined, state: ClusterState, now: number): ClusterState {
   const known = new Set(stored?.machines.map(({ uid }) => uid));
   const isSame = stored?.identity.uid === state.identity.uid;
-  const isComplete = isSame && stored.revision === state.revision && state.machines.every(({ uid }) => known.has(uid));
+  // The phases of a rotation change the store's keys within one revision.
+  const hasKeys = stored?.state === undefined || canonicalHash([stored.state.keys]) === canonicalHash([state.keys]);
+  const isComplete = isSame && hasKeys && stored.revision === state.revision && state.machines.every(({ uid }) => known.has(uid));
   // Only a person's deletion goes on. The undo of a create may be the result of what the store lacks.
   if (isComplete || (state.phase === 'Deleting' && state.operations.every(({ phase }) => phase !== 'Undoing'))) return state;
   return withMovedOn(

@@ -2,13 +2,15 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { createAdoptActivities } from '../../activities/adopt/adopt-activities.ts';
 import type { createContinuationActivities } from '../../activities/continuation/continuation-activities.ts';
 import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
-import { quick } from '../contracts/activity-options.ts';
+import { quick, transfer } from '../contracts/activity-options.ts';
 import type { AdoptInput, AdoptResult } from '../contracts/request-contracts.ts';
 
 type Activities = ReturnType<typeof createAdoptActivities> &
   ReturnType<typeof createContinuationActivities> &
   ReturnType<typeof createCommandActivities>;
-const { continueCluster, findMovedCluster, sendCommand } = proxyActivities<Activities>(quick);
+const { continueCluster, sendCommand } = proxyActivities<Activities>(quick);
+// It may have to read a whole backup.
+const { findMovedCluster } = proxyActivities<Activities>(transfer);
 
 /** Continues a cluster from the store at once. If it has moved on since, takes it as it is. No Machine is changed. */
 export async function adoptCluster({ name, leavesUnknown = false, ...caller }: AdoptInput): Promise<AdoptResult> {

@@ -55,8 +55,9 @@ test('a Docker host is listed once as long as any cluster has claimed a subnet o
   expect(await listClaimedHosts(subnets.store)).toEqual([]);
 });
 
-test('an invalid stored claim of a subnet or port is named in the error and not changed', async () => {
+test('an invalid stored claim of a subnet or port hides no other, and stays taken', async () => {
   const scope = await ports();
   await scope.store.put('claims/ports/local/22000', Buffer.from('not JSON'));
-  await expect(listClaims(scope)).rejects.toThrow(/claims\/ports\/local\/22000 does not contain a valid claim/);
+  expect(await claimValue(scope, { cluster, name: 'apiServer', value: '22000' })).toBe(false);
+  expect(await listClaims(scope)).toEqual([]);
 });

@@ -269,3 +269,30 @@ test('an incomplete line in the journal affects no other entry', async () => {
 function scaledTo(replicas: number) {
   return { desired: sampleDesired({ replicas }), actor: 'me', reason: 'scale', at: 7 };
 }
+
+test('a damaged record is named, hides no other cluster, and is not taken for a deleted one', async () => {
+  const { records, store, installation } = await openTestStore();
+  const intact = sampleRecord({ installation, version: 3 });
+  await records.save(intact);
+  await records.takeName('cut', 'uid-2');
+  await store.put('clusters/uid-2/records/000000000007.json', Buffer.from('{"schemaVer'));
+  await store.put('seeds/uid-3.json', Buffer.of());
+  expect(await records.listUnended()).toEqual([intact]);
+  expect(await records.listDamaged()).toMatchObject([{ name: 'cut', version: 7, problem: expect.stringContaining('adopt cluster/cut') }]);
+  await expect(records.findByName('cut')).rejects.toThrow(StoreVersionError);
+  expect(await records.findByName('other')).toBeUndefined();
+
+  const older = { ...intact, identity: { installation, name: 'cut', uid: 'uid-2' } };
+  await records.replaceDamaged(older);
+  expect([await records.findByName('cut'), await records.listDamaged()]).toEqual([older, []]);
+});
+
+test("a deleted cluster's damaged record and tombstone leave its name free, and its machines alone", async () => {
+  const { records, store, installation } = await openTestStore();
+  await records.takeName('demo', 'uid-0');
+  for (const key of ['records/000000000001.json', 'deleted.json']) await store.put(`clusters/uid-0/${key}`, Buffer.of());
+  await records.takeName('demo', 'uid-1');
+  await records.save(sampleRecord({ installation, version: 1 }));
+  expect((await records.findByName('demo'))?.identity.uid).toBe('uid-1');
+  expect(await records.listByName('demo')).toMatchObject([{ uid: 'uid-1' }, { uid: 'uid-0', isReleased: true }]);
+});

@@ -11,7 +11,7 @@ import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import { unlockStore } from '../../../activities/store/unlock-store.ts';
 import { unpackReleasedHome } from '../../e2e/harness/released-home.ts';
 import { scratchOfTest } from '../../scratch.ts';
-import { changeStoreKey } from '../../../activities/store/change-store-key.ts';
+import { changeOwnKey, changeStoreKey, finishKeyChange } from '../../../activities/store/change-store-key.ts';
 import { seal } from '../../../api/secrets/sealed-box.ts';
 
 /** Returns the key settings of a new host: a key file that does not exist yet and may be created. */
@@ -123,8 +123,8 @@ async function beforeChange() {
 describe('changing the key', () => {
   test('the old key opens nothing afterwards, and names and sealed values stay valid through two changes', async () => {
     const [{ store, first, box, next, read }, third] = [await beforeChange(), await newHost()];
-    expect(await changeStoreKey(store, first, next.path)).toBe(2);
-    await expect(unlockStore(store, first)).rejects.toThrow(StoreKeyFileError);
+    expect(await changeStoreKey(store, first, next.path)).toEqual({ count: 2, damaged: [] });
+    await expect(unlockStore(store, first)).rejects.toThrow('Set SLIPWAY_STORE_KEY_FILE to the file with the new key');
     const values = await Promise.all((await store.list('')).map(async (name) => keyIdOf((await store.get(name)) ?? Buffer.of())));
     expect(new Set(values)).toEqual(new Set([undefined, (await loadStoreKey(next.path)).keyId]));
 
@@ -136,6 +136,22 @@ describe('changing the key', () => {
     expect([await read(third, 'a'), changed.fingerprint('x'), unsealed]).toEqual(['secret a', box.fingerprint('x'), ['x', 'x']]);
   });
 
+  test.for([0, 2, 3])('after %i writes and an interruption, a worker starts with its own key file', async (writes) => {
+    const { store, first, read } = await beforeChange();
+    let left = writes;
+    const put: typeof store.put = (name, value) => (left-- > 0 ? store.put(name, value) : Promise.reject(new Error('no space')));
+    await expect(changeOwnKey({ ...store, put }, first.path)).rejects.toThrow('no space');
+    await finishKeyChange(store, first);
+    expect(await read(first, 'b')).toBe('secret b');
+  });
+
+  test('a damaged secret is named, and does not stop the change', async () => {
+    const { store, first, box, read } = await beforeChange();
+    await store.put('0-cut', box.encrypt('secret', '0-cut').subarray(0, -1));
+    expect(await changeOwnKey(store, first.path)).toEqual({ count: 2, damaged: ['0-cut'] });
+    expect(await read(first, 'b')).toBe('secret b');
+  });
+
   test.for([0, 1, 2, 3])('after %i writes and an interruption, one key opens all secrets and a second run ends it', async (writes) => {
     const { store, first, next, read } = await beforeChange();
     let left = writes;
@@ -143,6 +159,6 @@ describe('changing the key', () => {
     await expect(changeStoreKey({ ...store, put }, first, next.path)).rejects.toThrow('no space');
     expect(await read(writes < 2 ? first : next, 'b')).toBe('secret b');
     await changeStoreKey(store, first, next.path);
-    expect([await changeStoreKey(store, first, next.path), await read(next, 'b')]).toEqual([0, 'secret b']);
+    expect([await changeStoreKey(store, first, next.path), await read(next, 'b')]).toEqual([{ count: 0, damaged: [] }, 'secret b']);
   });
 });
