@@ -122,6 +122,7 @@ const requests = {
     stage,
     version: name.exactOptional(),
     backup: name.exactOptional(),
+    isClone: z.literal(true).exactOptional(),
     generation: z.number().int(),
     waitMs,
   }),

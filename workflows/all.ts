@@ -17,6 +17,7 @@ export { poolWorkflow } from './pool/pool.ts';
 export { tryPool } from './pool/try-pool.ts';
 export { planCluster } from './requests/plan-cluster.ts';
 export { recoverLostCluster } from './cluster/recover-lost-cluster.ts';
+export { recoverManagedCluster } from './cluster/recover-managed-cluster.ts';
 export { recoverOntoNew } from './cluster/recover-onto-new.ts';
 export { removeFormerData, resetMachine } from './steps/reuse-machine.ts';
 export { surveyRecovery } from './cluster/survey-recovery.ts';

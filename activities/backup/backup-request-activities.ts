@@ -5,15 +5,12 @@ import type { BackupRetention } from '../../api/backup-schedule.ts';
 import type { BackupFacts } from '../../domain/backup/backup-health.ts';
 import type { BackupKeyView, BackupList, ListedBackup, VerifiedBackup } from '../../domain/backup/backup-view.ts';
 import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
-import { leavingMachines } from '../../domain/backup/choose-member.ts';
+import { type BackupSource, backupSourceOf } from '../../domain/backup/backup-source.ts';
 import { findNewest } from '../../domain/backup/newest-backup.ts';
 import { backupsToRemove } from '../../domain/backup/retention.ts';
 import { findLosses } from '../../domain/loss/find-losses.ts';
 import { namesOf } from '../../domain/loss/loss.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import { lostMachines } from '../../domain/state/lost-machines.ts';
-import type { Machine } from '../../domain/state/machine.ts';
-import { hasRank } from '../../domain/state/operation-kinds.ts';
 import { damageKeyOf, writeDamage } from './damage-marks.ts';
 import { BackupDamagedError, BackupTruncatedError } from './errors.ts';
 import { unsealKeys } from './backup-key.ts';
@@ -23,22 +20,6 @@ import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { AdmissionRefusedError, ClusterNotFoundError } from '../requests/request-errors.ts';
 import type { Services } from '../runtime/services.ts';
 import { findManaged } from '../temporal/find-managed.ts';
-import { servingHost } from '../../domain/state/serving-host.ts';
-
-/** The cluster to back up, as its workflow describes it now. */
-export type BackupSource = {
-  readonly identity: ClusterIdentity;
-  readonly host: string;
-  readonly machines: readonly Machine[];
-  /** Names of the cluster's Machines that are being removed. */
-  readonly leaving: readonly string[];
-  /** Names of the Machines that the health watch has found stopped or gone. */
-  readonly lost: readonly string[];
-  /** When the last recovery began, in epoch milliseconds. Undefined: the state remembers none. */
-  readonly recoveredAt?: number;
-  /** Absolute paths to back up together with etcd's snapshot. */
-  readonly files: readonly string[];
-};
 
 /** Age after which an incomplete upload counts as abandoned, because the worker that wrote it must have died. */
 const abandonedMs = 24 * 3_600_000;
@@ -79,7 +60,7 @@ export function createBackupRequestActivities(
   return {
     async findBackupSource(request: { cluster: string; uid?: string; isLast?: true }): Promise<BackupSource> {
       const state = await findManaged(clusters, request.cluster);
-      const { identity, desired, machines, steps } = state;
+      const { identity } = state;
       // Refuses the backup if the cluster was deleted and recreated under the same name. The backup schedule stays, because it may now
       // belong to the new cluster.
       if (request.uid !== undefined && request.uid !== identity.uid) {
@@ -89,16 +70,7 @@ export function createBackupRequestActivities(
       }
       const refusal = findBackupRefusal(state, request);
       if (refusal !== undefined) throw new AdmissionRefusedError(`${refusal}. No backup was taken; earlier ones are unharmed.`);
-      const { files } = desired.controlPlane.bootstrap;
-      return {
-        identity,
-        host: servingHost(state),
-        machines: machines.filter(({ role }) => role === 'control-plane'),
-        leaving: leavingMachines(steps),
-        lost: lostMachines(state).map(({ name }) => name),
-        ...defined({ recoveredAt: state.operations.findLast((operation) => hasRank(operation, 'recovery'))?.startedAt }),
-        files: ['/etc/kubernetes', ...files.map(({ path }) => path).filter((path) => !path.startsWith('/etc/kubernetes/'))],
-      };
+      return backupSourceOf(state);
     },
 
     async listBackups(request: { cluster: string }): Promise<BackupList> {

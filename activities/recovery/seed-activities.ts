@@ -1,8 +1,12 @@
 import { log } from '@temporalio/activity';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { mapSecrets } from '../../api/secrets/map-secrets.ts';
 import type { RunningCluster } from '../../domain/adopt/adopt-running.ts';
+import { findLosses } from '../../domain/loss/find-losses.ts';
+import { namesOf, withoutAgreed } from '../../domain/loss/loss.ts';
+import { controlPlanesOf } from '../../domain/state/machine.ts';
 import { keepTemplates } from '../../domain/recovery/keep-templates.ts';
 import { countersAfterLoss, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { userSettingsOf } from '../../domain/state/standing.ts';
@@ -17,6 +21,7 @@ import type { Services } from '../runtime/services.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import { ClusterDeletedError, RecordConflictError } from '../store/errors.ts';
 import { restoreHosts, setAsideChanged } from './restore-hosts.ts';
+import { askApi } from './ask-api.ts';
 import { findMachines } from './find-machines.ts';
 import { type Router, withRoutes } from '../runtime/placement.ts';
 
@@ -100,17 +105,25 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
   const activities = {
     /**
      * Prepares the store for the recovery of a lost cluster.
-     * @throws the errors of openBackup, RecordConflictError, ClusterDeletedError, AllocationError, NotProvisionedError
+     * @throws the errors of openBackup, RecordConflictError, ClusterDeletedError, AllocationError, NotProvisionedError, AdmissionRefusedError
      */
-    async seedCluster(request: SeedRequest): Promise<LostCluster> {
+    async seedCluster(
+      request: SeedRequest & { readonly allowDataLoss?: true },
+    ): Promise<LostCluster & { readonly lostData?: readonly string[] }> {
       const signal = cancellationSignal();
       const { lost, toRestore, saved, isTakeOver } = await seed(request, signal);
       if (isTakeOver) await restoreHosts(inventory, saved);
+      const lostData = saved.pools.length === 0 ? [] : await findLostWithPools(deps, lost);
+      if (lostData.length > 0 && request.allowDataLoss !== true) {
+        throw new AdmissionRefusedError(
+          `the recovery wipes or deletes the machines that are newer than the backup, and with them ${lostData.join(', ')}. To keep them: slipway adopt cluster/${request.name} --key FILE. To lose them, add --allow-data-loss`,
+        );
+      }
       await restorePools(deps, saved);
       if (isTakeOver) await setAsideChanged(deps, lost.identity, signal);
       const found = await findMachines(deps, lost, signal);
       if (isTakeOver) for (const warning of await takeOver(lost, signal)) log.warn(warning, { cluster: request.name });
-      return { ...lost, desired: toRestore, found };
+      return { ...lost, desired: toRestore, found, ...withoutEmpty({ lostData }) };
     },
 
     /** Prepares the store for the adoption of a lost cluster that still runs. @throws as seedCluster, and AdmissionRefusedError */
@@ -144,6 +157,15 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
     return router.runOn((await router.hosts()).includes(place) ? place : undefined);
   };
   return withRoutes(activities, { seedCluster: toBackupsHost, seedRunningCluster: toBackupsHost });
+}
+
+/** Returns the data on those Nodes of a running cluster that its backup lacks. `restorePools` wipes or deletes their machines. */
+async function findLostWithPools(deps: Services, { identity: cluster, allocation, machines }: LostCluster): Promise<readonly string[]> {
+  const survey = await askApi(deps, { cluster, allocation });
+  const nodes = Object.keys(survey.kubelets ?? {});
+  const removed = nodes.filter((node) => !machines.some(({ name }) => name === node));
+  const takesEtcd = !controlPlanesOf(machines).some(({ name }) => nodes.includes(name));
+  return namesOf(withoutAgreed(findLosses({ action: 'recover', survey, removed, takesEtcd })));
 }
 
 /** Builds a cluster's record from its backup. `host` is this worker's provider host; addresses and ports stay those of the backup. */

@@ -7,8 +7,8 @@ import type { RecoverySurvey } from '../../domain/recovery/decide-recovery.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { controlPlanesOf } from '../../domain/state/machine.ts';
 import { OwnersEndpointError } from '../hosts/errors.ts';
-import { apiAccess } from '../kubernetes/api-access.ts';
-import { dataPatienceMs, readData } from '../kubernetes/read-data.ts';
+import { dataPatienceMs } from '../kubernetes/read-data.ts';
+import { askApi } from './ask-api.ts';
 import { checkImages } from '../requests/request-activities.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
@@ -23,15 +23,12 @@ import type { NewAddresses } from '../../domain/recovery/moved-hosts.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { keyFiles } from '../../domain/kubeadm/key-scripts.ts';
 
-/** Timeout for the API's first answer. A cluster that needs a recovery often gives none. */
-const apiPatienceMs = 3000;
-
 type SurveyRequest = ClusterScope &
   Pick<NewAddresses, 'endpoint'> & {
     /** The specification that the recovery would restore. */
     readonly desired: DesiredCluster;
     readonly hosts: HostRequests;
-    /** Number of control planes that must answer for the volumes to be read. Undefined: they are not read. */
+    /** Number of control planes that must run for the volumes to be read. Undefined: they are not read. */
     readonly quorum?: number;
     readonly isLost?: true;
   };
@@ -78,15 +75,6 @@ export function createSurveyActivities({ provider, bootstrapper, workload, runne
     }
   };
 
-  const askApi = async (scope: ClusterScope): Promise<Pick<RecoverySurvey, 'data' | 'kubelets'>> => {
-    const access = apiAccess(scope);
-    const nodes = await createObserver({ now, patienceMs: apiPatienceMs })((signal) => workload.listNodes(access, signal));
-    if (!nodes.known) return {};
-    const data = await createObserver({ now, patienceMs: dataPatienceMs })((signal) => readData(workload, access, signal));
-    const kubelets = Object.fromEntries(nodes.value.map(({ name, kubeletVersion }) => [name, kubeletVersion]));
-    return { kubelets, ...(data.known && { data: data.value }) };
-  };
-
   const activities = {
     /** Finds what a recovery of the cluster would have to work with. Changes nothing. */
     async surveyCluster(request: SurveyRequest): Promise<RecoverySurvey> {
@@ -100,10 +88,12 @@ export function createSurveyActivities({ provider, bootstrapper, workload, runne
       ]);
       const running = found.filter(({ state, unknown }) => state === 'running' && unknown === undefined);
       const controlPlanes = controlPlanesOf(running);
+      // A host that does not answer Slipway may still serve the API.
+      const mayServe = controlPlanesOf(found).filter(({ state, unknown }) => state === 'running' || unknown !== undefined);
       const mayHaveOtherKeys = request.isLost === true && abilitiesOf(desired.controlPlane.infrastructure).hasShell;
       const [otherKeys, inApi] = await Promise.all([
         Promise.all(controlPlanes.map(async (each) => ((await hasOtherHostKey(cluster, each)) ? each.machine : []))),
-        controlPlanes.length < quorum ? {} : askApi(request),
+        mayServe.length < quorum ? {} : askApi({ workload, now }, request),
       ]);
       return {
         answering: running.map((each) => ({ name: each.machine, ...sshReach(each) })),

@@ -16,7 +16,7 @@ const succeeded: CommandResult = { exitCode: 0, stdout: '', stderr: '' };
 export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstrapper {
   const run = async (
     target: SshTarget,
-    command: Pick<RequestOf<'runCommand'>, 'operation' | 'stage' | 'generation' | 'version' | 'backup'>,
+    command: Pick<RequestOf<'runCommand'>, 'operation' | 'stage' | 'generation' | 'version' | 'backup' | 'isClone'>,
     { signal, onOutput }: BootstrapOptions,
   ): Promise<CommandResult> => {
     const { exitCode, output } = await longPoll((waitMs) => send('runCommand', { ...at(target), ...command, waitMs }, signal), onOutput);
@@ -87,7 +87,11 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
     hasBegun: async (target, { stage, generation }, signal) =>
       send('hasBegun', { ...at(target), operation: `kubeadm-${stage}`, generation }, signal),
     run: async (target, { stage, generation, restore }, options) =>
-      run(target, { operation: `kubeadm-${stage}`, stage, generation, ...defined({ backup: restore?.backup.id }) }, options),
+      run(
+        target,
+        { operation: `kubeadm-${stage}`, stage, generation, ...defined({ backup: restore?.backup.id, isClone: restore?.isClone }) },
+        options,
+      ),
     runUpgrade: async (target, { part, version, step, generation }, options) =>
       run(target, { operation: `kubeadm-${part}-${step}`, stage: part, generation, version }, options),
     // Simulated kubelets have no problems.

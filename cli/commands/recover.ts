@@ -42,6 +42,8 @@ export function register(command: Command): void {
       collectArgument,
     )
     .option('--key <file>', 'import the backup key from this file (written by slipway backup key export), if this installation lacks it')
+    .option('--skip-backup', 'do not back up the present state first; the recovery cannot be taken back then')
+    .option('--allow-data-loss', 'also remove Machines with the data that the command has named in its refusal')
     .option('-y, --yes', 'do not ask for confirmation')
     .addOption(planOutputOption())
     .option(...reasonFlag)
@@ -62,6 +64,7 @@ function run(name: string, given: Flags): Promise<void> {
     refuseFlags(given, ['allowClone', 'loadBalancerHost'], 'needs --from, which creates a new cluster');
     return recoverCluster(name, { ...flags, ...defined({ endpoint: controlPlaneEndpoint }) });
   }
+  refuseFlags(given, ['skipBackup', 'allowDataLoss'], 'does not go with --from, which overwrites nothing');
   const loadBalancerHosts = loadBalancerHost && [...new Set(loadBalancerHost)];
   const endpoint = controlPlaneEndpoint && { ...controlPlaneEndpoint, ...defined({ loadBalancerHosts }) };
   return recoverOnto(name, { ...flags, from, ...defined({ endpoint }) });

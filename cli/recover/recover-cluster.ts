@@ -1,41 +1,46 @@
+import { once } from 'node:events';
 import { defined } from '../../api/defined.ts';
 import { currentActor, currentCaller } from '../../client/actor.ts';
-import { sendCommand } from '../../client/change/send-command.ts';
-import { ConflictError, DeletedClusterError } from '../../client/errors.ts';
+import { beginRecovery } from '../../client/backup/begin-recovery.ts';
+import { ConflictError, DeletedClusterError, TimeoutError } from '../../client/errors.ts';
 import { findCluster } from '../../client/temporal/clusters.ts';
 import { runWorkflow, type InputOf } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { recover, attachToRecovery, type RecoverRequest } from '../../domain/commands/recover.ts';
 import { lossesOfLost } from '../../domain/recovery/accept-recovery.ts';
-import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
+import { type CheckedBackup, toRestorable } from '../../domain/recovery/checked-backup.ts';
 import type { RecoverySurvey } from '../../domain/recovery/decide-recovery.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { unreadVolumes } from '../../domain/state/machine-data.ts';
 import { joinedControlPlanes, controlPlanesOf } from '../../domain/state/machine.ts';
+import type { RecoverManagedInput, RecoveryBegun } from '../../workflows/contracts/backup-contracts.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { readKeyFile, sealKey } from '../backup/key-file.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import type { FollowFlags } from '../flags.ts';
+import type { DataLossFlags, FollowFlags } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
 import type { PlanOutputFlags } from '../output.ts';
-import { formatAge } from '../render/age.ts';
+import { formatAge, formatDuration } from '../render/age.ts';
 import { renderPlanNotes, warning } from '../render/plan.ts';
+import { untilDetached } from '../signals.ts';
 import { colorsFor, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { adviseAdoption } from './advise-adoption.ts';
-import { backUpPresent, backUpSurvivor, backUpPaused } from './present-backup.ts';
+import { backUpSurvivor, showWayBack, warnOfGaps } from './present-backup.ts';
 import type { EndpointChoice } from '../../domain/recovery/decide-endpoint.ts';
 import type { Caller } from '../../domain/commands/command.ts';
 import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
 import { askInventory } from '../../client/hosts/ask-inventory.ts';
 import { hasMoved } from '../../domain/recovery/moved-hosts.ts';
-import { pauseMinutes } from '../../domain/kubeadm/stop-control-plane.ts';
 
 export type RecoverFlags = FollowFlags &
+  DataLossFlags &
   PlanOutputFlags & {
     readonly backup?: string;
     readonly key?: string;
     readonly yes?: true;
+    readonly skipBackup?: true;
     readonly reason?: string;
     readonly endpoint?: EndpointChoice;
   };
@@ -97,25 +102,47 @@ async function beginManaged(
   flags: RecoverFlags,
 ): Promise<string | undefined> {
   const { name, state } = wanted;
-  if (backupIdOf(flags) === undefined && (await isMoving(session, state, flags))) return beginMove(session, wanted, flags);
-  const target = { state, timeoutMs: flags.timeout };
-  const survivor = backupIdOf(flags) === undefined ? await backUpSurvivor(session, target) : undefined;
+  if (backupIdOf(flags) === undefined && (await isMoving(session, state, flags))) return beginMove(session, state, flags);
+  const survivor = backupIdOf(flags) === undefined ? await backUpSurvivor(session, state, flags.timeout) : {};
   const backup = await checkBackup(session, wanted, flags);
   const found = await survey(session, state, backup, flags);
-  tellOfBackup(backup, decide(state, { backup, survey: found }), flags);
+  tellOfBackup(backup, decide(state, { backup, survey: found }, flags), flags);
   if (!(await confirm(name, backup, flags))) return undefined;
-  await backUpPresent(session, target, { survivor, restoring: backup.id });
-  return sendRecovery(session, state, { backup: restorable(backup), survey: found });
+  if (survivor.backup === undefined && flags.skipBackup !== true) writeStory('backing up the present state');
+  const { operationId, present } = await handOver(session, state, { backup: toRestorable(backup), survey: found, survivor }, flags);
+  warnOfGaps(present ?? {});
+  showWayBack(present?.backup === undefined ? survivor : present, backup.id);
+  return started(name, operationId);
 }
 
-async function sendRecovery(
+/** Has the worker do everything that follows the confirmation, so that Ctrl-C and --timeout only end the waiting. */
+function handOver(
   session: TemporalSession,
-  state: ClusterState,
-  what: Omit<RecoverRequest, keyof Caller>,
-): Promise<string | undefined> {
-  const request = { ...what, seenRevision: state.revision, ...currentCaller() };
-  const { operationId, message } = await sendCommand(session, { cluster: state.identity.name, command: 'recover', request });
-  writeStory(message);
+  { identity: cluster, revision }: ClusterState,
+  { survey: found, ...what }: Pick<RecoverManagedInput, 'backup' | 'survivor'> & Pick<RecoverRequest, 'survey'>,
+  flags: RecoverFlags,
+): Promise<RecoveryBegun> {
+  const { skipBackup, timeout } = flags;
+  const request = { survey: found, seenRevision: revision, ...agreement(found, flags), ...currentCaller() };
+  const goesOn = {
+    unchanged: 'the worker goes on, and recovers the cluster once its backup is complete',
+    next: [`slipway describe cluster ${cluster.name}`],
+  };
+  const timeOut = async (ms: number): Promise<never> => {
+    await once(AbortSignal.timeout(ms), 'abort');
+    throw new TimeoutError({ what: `the recovery did not begin within ${formatDuration(ms)}`, ...goesOn });
+  };
+  return untilDetached({ what: `detached from the recovery of cluster ${cluster.name}`, ...goesOn }, (signal) =>
+    Promise.race([
+      beginRecovery(session, { cluster, request, ...what, ...defined({ skipBackup }) }),
+      once(signal, 'abort').then(() => Promise.reject(signal.reason)),
+      ...(timeout === undefined ? [] : [timeOut(timeout)]),
+    ]),
+  );
+}
+
+function started(name: string, operationId: string): string {
+  writeStory(`cluster ${name}: operation ${operationId} started`);
   return operationId;
 }
 
@@ -128,29 +155,17 @@ async function isMoving(session: TemporalSession, state: ClusterState, { endpoin
 }
 
 /** Like `beginManaged`, but from a backup that is taken once the user has agreed and no API server takes writes. */
-async function beginMove(
-  session: TemporalSession,
-  wanted: Wanted & { readonly state: ClusterState },
-  flags: RecoverFlags,
-): Promise<string | undefined> {
-  const { name, state } = wanted;
+async function beginMove(session: TemporalSession, state: ClusterState, flags: RecoverFlags): Promise<string | undefined> {
   const { identity: cluster, desired, machines } = state;
+  const { name } = cluster;
   const [kubernetesVersion = desired.controlPlane.version] = joinedControlPlanes(machines).map(({ version }) => version);
   const present = { id: 'ID', cluster, createdAt: Date.now(), desired, kubernetesVersion };
   const found = { survey: await survey(session, state, present, flags), isComplete: true } as const;
-  writeStory(renderPlanNotes(decide(state, { backup: present, ...found }).map(warning), colorsFor(process.stderr), flags));
+  writeStory(renderPlanNotes(decide(state, { backup: present, ...found }, flags).map(warning), colorsFor(process.stderr), flags));
   const question = { yes: flags.yes, question: `Move cluster ${name}?`, what: `moving cluster ${name} stops its API` };
   if (!(await confirmOrRefuse(question))) return undefined;
-  const deadline = Date.now() + (pauseMinutes - 2) * 60_000;
-  const id = await backUpPaused(session, { state, timeoutMs: flags.timeout });
-  const backup = await checkBackup(session, wanted, { ...flags, backup: id });
-  if (Date.now() < deadline) return sendRecovery(session, state, { backup: restorable(backup), ...found });
-  throw new ConflictError({
-    what: `backup ${id} took so long that the control planes may take writes again`,
-    where: `cluster ${name}`,
-    unchanged: 'the cluster was not moved',
-    next: [`the same command with --backup ${id}   (loses those writes)`],
-  });
+  writeStory('stopping the control planes for a backup');
+  return started(name, (await handOver(session, state, { survey: found.survey }, flags)).operationId);
 }
 
 /** Like `beginManaged`, for a cluster that has no workflow in this installation. */
@@ -161,14 +176,14 @@ async function beginLost(session: TemporalSession, wanted: Wanted, flags: Recove
   tellOfBackup(backup, changes, flags);
   await adviseAdoption(session, backup);
   if (!(await confirm(name, backup, flags))) return undefined;
-  const { operationId } = await runWorkflow(session, {
+  const { operationId, present = {} } = await runWorkflow(session, {
     type: workflowTypes.recoverLost,
     input: {
       name,
       uid: backup.cluster.uid,
-      backup: restorable(backup),
+      backup: toRestorable(backup),
       changes,
-      ...defined({ endpoint: flags.endpoint }),
+      ...defined({ endpoint: flags.endpoint, skipBackup: flags.skipBackup, allowDataLoss: flags.allowDataLoss }),
       ...currentCaller(),
     },
     ...requestOptions(name, 'recover'),
@@ -177,8 +192,9 @@ async function beginLost(session: TemporalSession, wanted: Wanted, flags: Recove
   }).catch((error: unknown) => {
     throw adviseNewCluster(backup.id, error);
   });
-  writeStory(`cluster ${name}: operation ${operationId} started`);
-  return operationId;
+  warnOfGaps(present);
+  showWayBack(present, backup.id);
+  return started(name, operationId);
 }
 
 async function checkBackup(session: TemporalSession, { name, state, key }: Wanted, flags: RecoverFlags): Promise<CheckedBackup> {
@@ -196,10 +212,6 @@ function requestOptions(name: string, task: string) {
 
 function confirm(name: string, { id }: CheckedBackup, { yes }: RecoverFlags): Promise<boolean> {
   return confirmOrRefuse({ yes, question: `Recover cluster ${name} from backup ${id}?`, what: `recovering cluster ${name} loses data` });
-}
-
-function restorable({ bytes: _bytes, passedOver: _passedOver, ...backup }: CheckedBackup) {
-  return backup;
 }
 
 /** Adds to a DeletedClusterError the advice to recover the backup into a new cluster. Returns other errors unchanged. */
@@ -224,8 +236,12 @@ function survey(
   });
 }
 
-function decide(state: ClusterState, request: Omit<RecoverRequest, keyof Caller>): readonly string[] {
-  const decision = recover(state, { ...request, actor: currentActor() }, Date.now());
+function agreement({ data }: RecoverySurvey, { allowDataLoss }: DataLossFlags): Pick<Caller, 'mayLose'> {
+  return allowDataLoss === true && data === undefined ? { mayLose: [unreadVolumes] } : {};
+}
+
+function decide(state: ClusterState, request: Omit<RecoverRequest, keyof Caller>, flags: DataLossFlags): readonly string[] {
+  const decision = recover(state, { ...request, ...agreement(request.survey, flags), actor: currentActor() }, Date.now());
   if (decision.action === 'accept') return decision.reasons;
   const { name } = state.identity;
   throw new ConflictError({

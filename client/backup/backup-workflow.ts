@@ -1,6 +1,7 @@
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
+import type { RecoveryBackupResult } from '../../domain/recovery/safety-backup.ts';
 import type { PhaseRecord } from '../../domain/state/step.ts';
-import type { BackupInput, RecoveryBackupInput, RecoveryBackupResult } from '../../workflows/contracts/backup-contracts.ts';
+import type { BackupInput, RecoveryBackupInput } from '../../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { backupQuery } from '../../workflows/contracts/messages.ts';
 import { translateFailure } from '../temporal/failures.ts';

@@ -11,8 +11,11 @@ import { runningSteps } from '../state/plan-parts.ts';
 export function findBackupRefusal(state: ClusterState, { isLast }: { readonly isLast?: true } = {}): string | undefined {
   const { name } = state.identity;
   const operation = state.operations.find((candidate) => hasRank(candidate, 'recovery') && isOpen(candidate));
-  // A change that was asked for after the restore takes a backup first, and the recovery ends only with that change.
-  if (operation !== undefined && isLast !== true && !runningSteps(state).some(({ kind }) => kind === 'TakeBackup')) {
+  // A recovery ends only with the changes that it continues, and an upgrade and a rotation of keys each take a backup.
+  const isOwn = runningSteps(state).some(({ kind }) => kind === 'TakeBackup' || kind === 'RotateKeys');
+  // A restored cluster takes writes, and its recovery may stay Blocked for days.
+  const serves = operation?.phase === 'Blocked' && state.recovery?.restored === true;
+  if (operation !== undefined && isLast !== true && !isOwn && !serves) {
     return `cluster ${name} is being recovered (operation ${operation.id}), so it cannot be backed up until the recovery has ended`;
   }
   if (state.phase === 'Deleting') return `cluster ${name} is being deleted`;

@@ -1,11 +1,12 @@
 import { compareDesired, describeChange } from '../../api/compare/compare-desired.ts';
+import { type Loss, withoutAgreed } from '../loss/loss.ts';
 import { acceptRecovery, lostWrites } from '../recovery/accept-recovery.ts';
 import { type RecoverySurvey, decideRecovery } from '../recovery/decide-recovery.ts';
 import { type Restorable, restoredSpecification } from '../recovery/restorable.ts';
 import { webhooksNote } from '../recovery/webhooks/put-back.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { isOpen } from '../state/operation.ts';
-import { accept, operationFor, refuse, type Caller, type Decision, type CommandAccepted } from './command.ts';
+import { accept, operationFor, refuse, type Caller, type Decision, type CommandAccepted, type Refusal } from './command.ts';
 
 export type RecoverRequest = Caller & {
   /** The backup to restore, already checked. `cluster` identifies the cluster that was backed up. */
@@ -43,6 +44,8 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
   }
   const decision = decideRecovery(state, backup, survey);
   if (decision.action === 'refuse') return refuse('Conflict', ...decision.reasons);
+  const unagreed = refuseLosses(decision.losses, request.mayLose);
+  if (unagreed !== undefined) return unagreed;
   const changes = compareDesired(state.desired, restoredSpecification(state.desired, backup));
   const reasons = [
     request.isComplete ? 'the API stops, and comes back from a backup that is taken then: no write is lost' : lostWrites(backup),
@@ -56,6 +59,16 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
         ]),
   ];
   return accept(acceptRecovery(state, backup, decision, operationFor(request, reasons, now)), 'started', { reasons });
+}
+
+/** Refuses a recovery that removes Machines whose data may be wanted. It keeps those with known data, so only unread data is at stake. */
+export function refuseLosses(losses: readonly Loss[], mayLose: readonly string[] | undefined): Refusal | undefined {
+  if (withoutAgreed(losses, mayLose).length === 0) return undefined;
+  return refuse(
+    'Conflict',
+    "the recovery removes Machines, and the cluster's API answers but does not say which volumes they hold",
+    'Try again, or add --allow-data-loss to lose any volumes on them that are newer than the backup',
+  );
 }
 
 /**

@@ -15,7 +15,7 @@ export function deliveredSnapshotPath(backup: string): string {
 const leastBump = 1_000_000_000;
 
 /** A restore as the Machine needs it. `acceptedAt` tells it apart from other restores of the same backup. */
-export type Restore = Pick<Recovery, 'backup' | 'acceptedAt'>;
+export type Restore = Pick<Recovery, 'backup' | 'acceptedAt'> & { readonly isClone?: true };
 
 /**
  * Returns the increase of etcd's revision. It brings the revision to a number that grows with the clock, faster than etcd can write, because

@@ -4,6 +4,7 @@ import { initCommands } from './init-commands.ts';
 import { skipAllBut, type JoinPhase } from './join-phases.ts';
 import { tellLastWords } from './last-words.ts';
 import { makePrivate } from './private-files.ts';
+import { detachCloneScript } from './detach-clone.ts';
 import { restoreDataScript, type Restore } from './restore-data.ts';
 import { setWebhooksAsideScript } from './set-webhooks-aside.ts';
 import { waitForStaticPods } from './static-pods.ts';
@@ -78,7 +79,10 @@ function commands({ stage, machine, options, restore }: StageRequest): readonly 
             machine,
             { ...options, skipPhases: ['addon', ...options.skipPhases] },
             ' --ignore-preflight-errors=DirAvailable--var-lib-etcd',
-            [setWebhooksAsideScript(machine, options)],
+            [
+              setWebhooksAsideScript(machine, options),
+              ...(restore.isClone ? [detachCloneScript(machine, options, restore.backup.id)] : []),
+            ],
           ),
           // Uploads the configuration again, because kubeadm has recorded the skipped add-ons as disabled, and upgrades
           // would then ignore them.

@@ -15,11 +15,8 @@ const listTemplate = [
  * Returns commands that set the snapshot's admission webhooks aside for kubeadm and the kubelet. They use the Machine's own API server,
  * because the endpoint may need such writes too. They retry, because that server is still starting.
  */
-export function setWebhooksAsideScript(
-  { address }: Pick<Machine, 'address'>,
-  { apiServerPort, waitSeconds = defaultWaitSeconds }: KubeadmOptions,
-): string {
-  const kubectl = `kubectl --kubeconfig "$kubeconfig" --server ${quote(`https://${address}:${apiServerPort}`)} --request-timeout=10s`;
+export function setWebhooksAsideScript(machine: Pick<Machine, 'address'>, options: KubeadmOptions): string {
+  const kubectl = ownKubectl(machine, options);
   const patch = JSON.stringify(conditionPatch('WEBHOOK', conditionExpression({ networkNamespaces: [], services: [] })));
   return `kubeconfig=/etc/kubernetes/super-admin.conf
 [ -s "$kubeconfig" ] || kubeconfig=/etc/kubernetes/admin.conf
@@ -29,9 +26,22 @@ set_webhooks_aside() {
     ${kubectl} patch "$configuration" --patch ${patch.split('WEBHOOK').map(quote).join('"$webhook"')} || exit 1
   done
 }
-deadline=$(($(date +%s) + ${waitSeconds}))
-until set_webhooks_aside; do
-  if [ "$(date +%s)" -ge "$deadline" ]; then echo "the admission webhooks of the backup could not be set aside" >&2; exit 1; fi
+${untilItSucceeds('set_webhooks_aside', 'the admission webhooks of the backup could not be set aside', options)}`;
+}
+
+/** Returns the kubectl command for the Machine's own API server. `setWebhooksAsideScript` sets its variable. */
+export function ownKubectl({ address }: Pick<Machine, 'address'>, { apiServerPort }: Pick<KubeadmOptions, 'apiServerPort'>): string {
+  return `kubectl --kubeconfig "$kubeconfig" --server ${quote(`https://${address}:${apiServerPort}`)} --request-timeout=10s`;
+}
+
+export function untilItSucceeds(
+  command: string,
+  failure: string,
+  { waitSeconds = defaultWaitSeconds }: Pick<KubeadmOptions, 'waitSeconds'>,
+): string {
+  return `deadline=$(($(date +%s) + ${waitSeconds}))
+until ${command}; do
+  if [ "$(date +%s)" -ge "$deadline" ]; then echo "${failure}" >&2; exit 1; fi
   sleep 0.5
 done`;
 }

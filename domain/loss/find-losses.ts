@@ -3,12 +3,14 @@ import { type BackupRemoval, lostWithBackups } from './with-backups.ts';
 import { type ClusterDeletion, lostWithCluster } from './with-cluster.ts';
 import { type HostWipe, lostWithHost } from './with-host.ts';
 import { type MachineRemoval, lostWithMachine } from './with-machine.ts';
+import { type RecoveryRemovals, lostInRecovery } from './with-recovery.ts';
 
 /** An action that destroys something, with the facts that were observed for it. */
 export type Destruction =
   | ({ readonly action: 'remove Machine' } & MachineRemoval)
   | ({ readonly action: 'remove backups' } & BackupRemoval)
   | ({ readonly action: 'wipe host' } & HostWipe)
+  | ({ readonly action: 'recover' } & RecoveryRemovals)
   | ({ readonly action: 'delete cluster' } & ClusterDeletion);
 
 /** Returns what an action would destroy. Every path that destroys asks this first, and goes on only if `withoutAgreed` leaves nothing. */
@@ -20,6 +22,8 @@ export function findLosses(destruction: Destruction): readonly Loss[] {
       return lostWithBackups(destruction);
     case 'wipe host':
       return lostWithHost(destruction);
+    case 'recover':
+      return lostInRecovery(destruction);
     case 'delete cluster':
       return lostWithCluster(destruction);
   }

@@ -18,6 +18,7 @@ import { type Restorable, restoredSpecification } from './restorable.ts';
 import { webhooksNote } from './webhooks/put-back.ts';
 import { rememberParts } from '../rollout/template-parts.ts';
 import { keysAfterRestore } from '../rollout/rotate-keys.ts';
+import { rememberClaims } from './former-claims.ts';
 import { atNewEndpoint } from './moved-hosts.ts';
 
 type ChangeRequest = { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };
@@ -70,7 +71,7 @@ export function acceptRecovery(
       ...withoutEmpty({ reused, fewerReplicas: layout.fewerReplicas }),
     },
   };
-  return startOperation(recovering, { verb: 'recover', onFailure: 'block', ...changeRequest });
+  return startOperation(rememberClaims(recovering, layout.data ?? []), { verb: 'recover', onFailure: 'block', ...changeRequest });
 }
 
 function drop({ machine, why, claims }: RecoveryLayout['dropped'][number], { actor, reason, now }: ChangeRequest): Machine {

@@ -12,6 +12,10 @@ export type CheckedBackup = Restorable & {
   readonly passedOver?: readonly string[];
 };
 
+export function toRestorable({ bytes: _bytes, passedOver: _passedOver, ...backup }: CheckedBackup) {
+  return backup;
+}
+
 /** A verified backup and the status of the cluster it came from. Used to decide whether a new cluster may be created from it. */
 export type CheckedSource = {
   readonly backup: CheckedBackup;

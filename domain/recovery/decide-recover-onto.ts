@@ -81,12 +81,15 @@ function lossesOnto({ name, checked, answers, allowClone }: RecoverOntoRequest, 
     answers
       ? `${other} answers at ${source.endpoint}, and is not touched`
       : `${other} does not answer at ${source.endpoint} nor on ${source.hostAddress}; Slipway cannot see whether it runs elsewhere`,
-    `a backup contains no volumes; the PersistentVolumes of ${name} still point to those of ${other}`,
+    allowClone
+      ? `${name} is detached from the load balancers and volumes of ${other}: its Services get no balancer, and its claims no data (docs/recovery.md)`
+      : `a backup contains no volumes; ${name} takes over the load balancers and cloud volumes of ${other}`,
+    ...(allowClone && !answers ? [`if ${other} is gone for good and you want its volumes, leave out --allow-clone`] : []),
     webhooksNote,
     ...(backup.pools ?? []).map(
       (pool) => `pool ${pool} makes new machines; those of ${other} stay, and your provider still charges for them`,
     ),
-    ...(allowClone ? [`the workloads of ${name} use the same external systems (DNS, load balancers, databases, mail)`] : []),
+    ...(allowClone ? [`the workloads of ${name} use the same external systems (DNS, databases, mail)`] : []),
     ...(source.standing === 'unknown' || allowClone
       ? []
       : [`${other} is still managed here, unchanged: slipway delete cluster ${backup.cluster.name} removes its remains`]),

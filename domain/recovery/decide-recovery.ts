@@ -2,6 +2,8 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { isReachedAtMachine } from '../../api/own-endpoint.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
+import { findLosses } from '../loss/find-losses.ts';
+import { type Loss, namesOf } from '../loss/loss.ts';
 import type { SshReach } from '../network/reach.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import type { FreeHosts } from '../rollout/upgrade-way.ts';
@@ -43,6 +45,8 @@ type Dropped = { readonly machine: Machine; readonly why: string; readonly claim
 /** What a recovery does with the Machines. All others stay as they are. */
 export type RecoveryLayout = Pick<RecoverySurvey, 'isEndpointDown' | 'hasOtherKeys'> & {
   readonly newEndpoint?: NamedEndpoint;
+  /** The data that is known to be on the Machines before the restore. */
+  readonly data?: readonly HeldData[];
   readonly reused: readonly Machine[];
   readonly dropped: readonly Dropped[];
   readonly fewerReplicas: NonNullable<Recovery['fewerReplicas']>;
@@ -50,7 +54,7 @@ export type RecoveryLayout = Pick<RecoverySurvey, 'isEndpointDown' | 'hasOtherKe
 
 export type RecoveryDecision = { readonly reasons: readonly string[] } & (
   | { readonly action: 'refuse' }
-  | ({ readonly action: 'recover' } & RecoveryLayout)
+  | ({ readonly action: 'recover'; readonly losses: readonly Loss[] } & RecoveryLayout)
 );
 
 type Situation = {
@@ -71,13 +75,21 @@ export function decideRecovery(state: ClusterState, backup: Restorable, survey: 
   });
   const byOwner = Map.groupBy(machines, (machine) => describeOwner(ownerOf(machine)));
   const sorted = [...byOwner.values()].map((own) => sortMachines(situation, own));
-  const [reused, dropped] = [sorted.flatMap((each) => each.reused), sorted.flatMap((each) => each.dropped)];
+  const [reused, leaving] = [sorted.flatMap((each) => each.reused), sorted.flatMap((each) => each.dropped)];
+  const removed = new Set(leaving.map(({ machine }) => machine.name));
+  const dropped = leaving.map((each) => ({ ...each, claims: claimsAt(situation, each.machine, removed) }));
   const layout = { reused, dropped, fewerReplicas: countShortages(situation, { reused, dropped }) };
   const obstacles = findObstacles(situation, layout);
   if (obstacles.length > 0) return { action: 'refuse', reasons: obstacles };
   return {
     action: 'recover',
     ...layout,
+    losses: findLosses({
+      action: 'recover',
+      survey,
+      removed: dropped.flatMap(({ machine, claims }) => (claims.length === 0 ? machine.name : [])),
+    }),
+    data: survey.data ?? [],
     ...defined({ isEndpointDown: survey.isEndpointDown, hasOtherKeys: survey.hasOtherKeys, newEndpoint }),
     reasons: describeLayout(situation, layout),
   };
@@ -87,14 +99,17 @@ export function isNewNode({ nodes }: Restorable, { name }: Machine): boolean {
   return nodes !== undefined && !Object.hasOwn(nodes, name);
 }
 
+function claimsAt({ state, survey: { data = [] } }: Situation, machine: Machine, removed?: ReadonlySet<string>): readonly string[] {
+  return namesOf(findLosses({ action: 'remove Machine', state, machine, data: { known: true, value: data, at: 0 }, removed }));
+}
+
 /** Sorts the Machines of one owner. If it has more than the backup's replicas, those with data stay. */
-function sortMachines(situation: Situation, own: readonly Machine[]): Pick<RecoveryLayout, 'reused' | 'dropped'> {
+function sortMachines(situation: Situation, own: readonly Machine[]) {
   const { backup, desired, survey } = situation;
-  const claims = ({ name }: Machine): readonly string[] => claimsOf(dataOn(survey.data ?? [], name));
   const rank = (machine: Machine): number =>
-    (isStaying(machine) ? 0 : 4) + (claims(machine).length > 0 ? 0 : 2) + Number(isNewNode(backup, machine));
+    (isStaying(machine) ? 0 : 4) + (claimsAt(situation, machine).length > 0 ? 0 : 2) + Number(isNewNode(backup, machine));
   const untouched = own.filter((machine) => isStaying(machine) && !needsReset(situation, machine)).length;
-  const [reused, dropped]: [Machine[], Dropped[]] = [[], []];
+  const [reused, dropped]: [Machine[], Omit<Dropped, 'claims'>[]] = [[], []];
   for (const machine of own.filter((each) => needsReset(situation, each)).toSorted((a, b) => rank(a) - rank(b))) {
     const hasRoom = untouched + reused.length < (findOwner(desired, machine)?.replicas ?? 0);
     const why = whyUnusable(situation, machine) ?? (hasRoom ? undefined : 'the backup has fewer replicas');
@@ -104,7 +119,7 @@ function sortMachines(situation: Situation, own: readonly Machine[]): Pick<Recov
         ...survey.answering.find(({ name }) => name === machine.name),
         address: survey.addresses?.[machine.name] ?? machine.address,
       });
-    } else dropped.push({ machine, why, claims: claims(machine) });
+    } else dropped.push({ machine, why });
   }
   return { reused, dropped };
 }

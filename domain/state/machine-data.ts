@@ -47,7 +47,7 @@ const leavingMachines = once(
 );
 
 /**
- * Returns the claims whose data is lost with a Machine; none if the data was not read.
+ * Returns the claims whose data is lost with a Machine. Without read data, returns only its `formerClaims`.
  * @param removed names of other Machines that are about to be removed, so that a replica on them does not count
  */
 export function claimsOn(
@@ -60,8 +60,9 @@ export function claimsOn(
     data?.known === true
       ? dataOn(data.value, machine.name, (other) => removed.has(other) || leavingMachines(state.machines).has(other))
       : [];
-  if (held.length === 0) return none;
-  const all = claimsOf(held);
+  const former = (machine.formerClaims ?? []).map((claim) => `former volume of ${claim}`);
+  if (held.length + former.length === 0) return none;
+  const all = [...claimsOf(held), ...former];
   if (mayLoseAll(state, machine)) return { wanted: [], givenUp: all };
   const scratch = new Set(claimsOf(held.filter((each) => each.scratch === true)));
   const isGivenUp = (claim: string): boolean => scratch.has(claim) || agreedClaims(state.operations).has(claim);

@@ -58,6 +58,8 @@ export type Machine = SshReach & {
   readonly phase: MachinePhase;
   /** Set if a user or Slipway asked to remove exactly this Machine. Its owner then creates a replacement. */
   readonly deletion?: MachineDeletion;
+  /** Claims whose files are on the Machine, but whose volumes a recovery has made the API forget. */
+  readonly formerClaims?: readonly string[];
   /** Annotations that users set on the Machine. `api/annotations.ts` lists those that Slipway acts on. */
   readonly annotations?: Readonly<Record<string, string>>;
   /** Keys of its template's annotations that a user has removed from this Machine, such as a hook that is done. */

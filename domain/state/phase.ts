@@ -126,6 +126,7 @@ type OfCluster =
   | 'Node not Ready'
   | 'snapshot delivered'
   | 'Nodes of lost Machines'
+  | 'volumes of the backup'
   | "API server's new address"
   | 'kubeconfigs'
   | 'webhooks set aside'

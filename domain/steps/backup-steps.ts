@@ -1,3 +1,5 @@
+import { forgetRestoredClaims } from '../recovery/former-claims.ts';
+import type { HeldData } from '../state/observation.ts';
 import { recordWebhooksAside } from '../recovery/webhooks/put-back.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Recovery } from '../state/recovery.ts';
@@ -84,8 +86,8 @@ export const restoreControlPlaneStep = defineStep({
   record: {
     started: (state) => recordWebhooksAside(state, true),
     joined: recordRestored,
-    done: (state, _step, { webhooksAside = false }: { readonly webhooksAside?: boolean }) =>
-      recordWebhooksAside(recordRestored(state), webhooksAside),
+    done: (state, _step, { webhooksAside = false, data }: { readonly webhooksAside?: boolean; readonly data?: readonly HeldData[] }) =>
+      recordWebhooksAside(recordRestored(data === undefined ? state : forgetRestoredClaims(state, data)), webhooksAside),
   },
   isObsolete: () => false,
 });

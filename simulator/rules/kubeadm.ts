@@ -1,3 +1,4 @@
+import type { StoredObject } from '../protocol.ts';
 import { defined } from '../../api/defined.ts';
 import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
 import { applyObject } from './apply-objects.ts';
@@ -90,7 +91,7 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
       ...rest,
       ...defined({ moved }),
       nodes,
-      workloads,
+      workloads: machine.run.isClone ? { ...workloads, stored: (workloads.stored ?? []).filter(staysInClone) } : workloads,
       uploadedVersion: machine.version,
       etcd: { ...etcd, values, revision: revision + revisionBump },
     };
@@ -204,6 +205,11 @@ function findProblem(cluster: SimulatedCluster, machine: Running): string | unde
   if (etcd !== undefined) return '[ERROR DirAvailable--var-lib-etcd]: /var/lib/etcd is not empty';
   const others = cluster.machines.some((other) => other.name !== machine.name && other.etcd !== undefined);
   return run.stage === 'init' && others ? 'another Machine of this cluster has started etcd already' : undefined;
+}
+
+/** False for the volumes that `detachCloneScript` removes. No simulated controller acts on the other objects that it changes. */
+function staysInClone({ kind, spec }: StoredObject): boolean {
+  return kind !== 'PersistentVolume' || ['local', 'hostPath'].some((source) => Object.hasOwn(spec ?? {}, source));
 }
 
 /** Continues with the next phase of a simulated kubeadm command, or ends the command successfully. */

@@ -53,13 +53,13 @@ function isSameBlock(known: KubeadmRun, request: Pick<CommandRequest, 'generatio
 }
 
 function start(cluster: SimulatedCluster, machine: SimulatedMachine, request: CommandRequest): SimulatedCluster {
-  const { operation, stage, generation, version, backup } = request;
+  const { operation, stage, generation, version, backup, isClone } = request;
   const { run: last, ...rest } = machine;
   const others = [...machine.earlierRuns, ...(last === undefined ? [] : [last])].filter((run) => run.operation !== operation);
   // After `kubeadm reset`, the Machine's earlier kubeadm commands may run again. Calls from outdated attempts are still refused.
   const earlierRuns = stage === 'reset' ? others.map((run) => undo(cluster, run)) : others;
   const [phase] = phasesOf[stage];
-  const run = { operation, stage, ...defined({ version, backup }), generation, latest: generation, phase, phaseSince: cluster.at };
+  const run = { operation, stage, ...defined({ version, backup, isClone }), generation, latest: generation, phase, phaseSince: cluster.at };
   return enter(cluster, { ...rest, earlierRuns, run }, phase);
 }
 

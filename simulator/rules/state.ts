@@ -130,6 +130,7 @@ export type KubeadmRun = {
   readonly version?: string;
   /** ID of the backup that the command restores. */
   readonly backup?: string;
+  readonly isClone?: true;
   /** Generation (attempt number) of the call that started this kubeadm command. */
   readonly generation: number;
   /** Generation of the latest attempt that asked for the command. Older attempts are refused. */

@@ -13,10 +13,12 @@ import { defined } from '../../api/defined.ts';
 import type { SnapshotTask, UploadTask } from '../../activities/backup/backup-activities.ts';
 import type { createBackupRequestActivities } from '../../activities/backup/backup-request-activities.ts';
 import { isBackupId, makeBackupId } from '../../domain/backup/backup-id.ts';
+import type { BackupSource } from '../../domain/backup/backup-source.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
+import type { RecoveryBackupResult } from '../../domain/recovery/safety-backup.ts';
 import type { PhaseRecord } from '../../domain/state/step.ts';
 import { once, quick, remote, transfer } from '../contracts/activity-options.ts';
-import type { BackupInput, RecoveryBackupInput, RecoveryBackupResult } from '../contracts/backup-contracts.ts';
+import type { BackupInput, RecoveryBackupInput } from '../contracts/backup-contracts.ts';
 import { controlTaskQueue, hostTaskQueue } from '../contracts/contracts.ts';
 import { renderStepDetails } from '../details/step-details.ts';
 import { toEvidence } from '../details/evidence.ts';
@@ -40,21 +42,31 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
   throw ApplicationFailure.nonRetryable(`no Machine of cluster ${input.cluster} was chosen for the etcd snapshot`, 'MalformedStep');
 }
 
-/** Takes a backup before a recovery. Returns a failure instead of throwing it, because the recovery goes on without the backup. */
-export async function backupForRecovery({ of, ...input }: RecoveryBackupInput): Promise<RecoveryBackupResult> {
+/**
+ * Takes a backup before a recovery. Returns a failure instead of throwing it, because the recovery may go on without the backup.
+ * @param source set for a cluster that has no workflow
+ */
+export async function backupForRecovery({ of, ...input }: RecoveryBackupInput, source?: BackupSource): Promise<RecoveryBackupResult> {
   try {
-    return (await backUp({ ...input, origin: 'manual', withoutMajority: 'also' }, of)) ?? {};
+    return (await backUp({ ...input, origin: 'manual', withoutMajority: 'also' }, of, source)) ?? {};
   } catch (error) {
     if (isCancellation(error)) throw error;
-    return { problem: toEvidence(error, 'backup').message };
+    const { error: type, message: problem } = toEvidence(error, 'backup');
+    return { problem, ...((type === noMember || type === 'AdmissionRefusedError') && { isBeyondSaving: true }) };
   }
 }
 
+const noMember = 'NoSnapshotMemberError';
+
 /** Retries while a recovery waits: enough for a killed worker or a lost connection, and none if the data cannot be had. */
-const hurried = { maximumAttempts: 3, nonRetryableErrorTypes: ['NoSnapshotMemberError', 'SnapshotFailedError'] };
+const hurried = { maximumAttempts: 3, nonRetryableErrorTypes: [noMember, 'SnapshotFailedError'] };
 
 /** @returns undefined if only a survivor's backup is wanted, and etcd has a majority */
-async function backUp(input: BackupInput, forRecovery?: RecoveryBackupInput['of']): Promise<BackupResult | undefined> {
+async function backUp(
+  input: BackupInput,
+  forRecovery?: RecoveryBackupInput['of'],
+  given?: BackupSource,
+): Promise<BackupResult | undefined> {
   const id = input.id ?? makeBackupId({ at: Date.now(), random: uuid4() });
   if (!isBackupId(id)) {
     throw ApplicationFailure.nonRetryable('the backup ID is not valid: an ID looks like 20260131-120000-3fa9c1', 'Invalid');
@@ -78,12 +90,14 @@ async function backUp(input: BackupInput, forRecovery?: RecoveryBackupInput['of'
     }
   };
 
-  const source = await phase('look at the cluster', (summary) =>
-    proxyActivities<Requests>({ ...quick, taskQueue: controlTaskQueue, summary }).findBackupSource({
-      cluster: input.cluster,
-      ...defined({ uid: input.uid, isLast: input.isLast }),
-    }),
-  );
+  const source =
+    given ??
+    (await phase('look at the cluster', (summary) =>
+      proxyActivities<Requests>({ ...quick, taskQueue: controlTaskQueue, summary }).findBackupSource({
+        cluster: input.cluster,
+        ...defined({ uid: input.uid, isLast: input.isLast }),
+      }),
+    ));
   const { identity: cluster, machines, leaving, lost, files, recoveredAt } = source;
   const withoutMajority = forRecovery === 'survivor' ? 'only' : input.withoutMajority;
   const retry = forRecovery && hurried;
@@ -115,7 +129,10 @@ async function backUp(input: BackupInput, forRecovery?: RecoveryBackupInput['of'
             summary,
           }).takeSnapshot({ ...task, files }),
         ),
-      );
+      ).catch((error: unknown) => {
+        if (forRecovery === undefined || chosen.survivors === undefined || isCancellation(error)) throw error;
+        throw ApplicationFailure.nonRetryable(toEvidence(error, 'snapshot').message, noMember);
+      });
       const backup = await phase('stream to the destination', (summary) =>
         proxyActivities<HostActivities>({ ...transfer, taskQueue, summary }).uploadBackup({
           ...newest,
@@ -141,20 +158,8 @@ async function backUp(input: BackupInput, forRecovery?: RecoveryBackupInput['of'
       await CancellationScope.nonCancellable(() => Promise.all(tasks.map((task) => discard(taskQueue, task))));
     }
   };
-  const pause = (isPaused: boolean): Promise<void> =>
-    phase(isPaused ? 'stop the control planes' : 'start the control planes', (summary) =>
-      proxyActivities<HostActivities>({ ...remote, retry: hurried, taskQueue: hostTaskQueue(source.host), summary }).pauseControlPlanes({
-        cluster,
-        machines,
-        isPaused,
-      }),
-    );
   try {
-    if (forRecovery === 'paused') await pause(true);
     return await attempt();
-  } catch (error) {
-    if (forRecovery === 'paused') await CancellationScope.nonCancellable(() => pause(false));
-    throw error;
   } finally {
     if (input.origin === 'scheduled') await CancellationScope.nonCancellable(() => checkBackups(cluster));
   }

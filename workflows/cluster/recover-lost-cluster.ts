@@ -1,13 +1,18 @@
 import { proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { createSeedActivities } from '../../activities/recovery/seed-activities.ts';
+import { backupSourceOf } from '../../domain/backup/backup-source.ts';
+import { refuseLosses } from '../../domain/commands/recover.ts';
+import { unreadVolumes } from '../../domain/state/machine-data.ts';
+import { decideOverwrite } from '../../domain/recovery/safety-backup.ts';
 import { decideRecovery } from '../../domain/recovery/decide-recovery.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { acceptRecovery } from '../../domain/recovery/accept-recovery.ts';
 import { stateOfLostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
+import { backupForRecovery } from '../backup/backup-cluster.ts';
 import { transfer } from '../contracts/activity-options.ts';
-import type { RecoverLostInput, RecoverLostResult } from '../contracts/backup-contracts.ts';
+import type { RecoverLostInput, RecoveryBegun } from '../contracts/backup-contracts.ts';
 import { refusal } from './cluster-inbox.ts';
 import { startCluster } from './start-cluster.ts';
 import { surveyRecovery } from './survey-recovery.ts';
@@ -18,9 +23,10 @@ const { seedCluster } = proxyActivities<ReturnType<typeof createSeedActivities>>
  * Recovers a cluster that Temporal, and possibly the store, does not know. Writes the content of the backup to the
  * store, and then starts the cluster workflow in the middle of the recovery.
  */
-export async function recoverLostCluster(input: RecoverLostInput): Promise<RecoverLostResult> {
+export async function recoverLostCluster(input: RecoverLostInput): Promise<RecoveryBegun> {
   const { name, uid, backup, actor, reason } = input;
-  const lost = await seedCluster({ name, uid, id: backup.id });
+  const { allowDataLoss } = input;
+  const { lostData = [], ...lost } = await seedCluster({ name, uid, id: backup.id, ...defined({ allowDataLoss }) });
   const now = Date.now();
   const restorable = { ...backup, desired: lost.desired };
   const found = stateOfLostCluster(lost, { actor, now });
@@ -33,8 +39,19 @@ export async function recoverLostCluster(input: RecoverLostInput): Promise<Recov
   });
   const decision = decideRecovery(found, restorable, survey);
   if (decision.action === 'refuse') throw refusal('Conflict', decision.reasons);
-  const changeRequest = { actor, changes: [...input.changes, ...decision.reasons], now, ...defined({ reason }) };
+  const unagreed = refuseLosses(decision.losses, allowDataLoss && [unreadVolumes]);
+  if (unagreed !== undefined) throw refusal(unagreed.refusal, unagreed.reasons);
+  const ofPresent = { cluster: name, uid, actor, of: 'present' } as const;
+  const present = input.skipBackup ? {} : await backupForRecovery(ofPresent, backupSourceOf(found));
+  const overwrite = decideOverwrite(present, survey);
+  if (overwrite.action === 'refuse') throw refusal('Conflict', overwrite.reasons);
+  const changeRequest = {
+    actor,
+    changes: [...input.changes, ...lostData.map((each) => `lost by agreement: ${each}`), ...decision.reasons],
+    now,
+    ...defined({ reason }),
+  };
   const state = acceptRecovery(found, restorable, decision, changeRequest);
   await startCluster({ state, how: 'recovered from a backup', from: `backup ${backup.id}`, actor });
-  return { operationId: currentOperation(state)?.id ?? '' };
+  return { operationId: currentOperation(state)?.id ?? '', present };
 }

@@ -7,7 +7,7 @@ import { currentOperation, type ClusterState } from '../../domain/state/cluster-
 import { decideRecoverOnto, keysFor } from '../../domain/recovery/decide-recover-onto.ts';
 import { recoveredCluster } from '../../domain/recovery/recovered-cluster.ts';
 import { persistent, transfer } from '../contracts/activity-options.ts';
-import type { RecoverLostResult, RecoverOntoInput } from '../contracts/backup-contracts.ts';
+import type { RecoverOntoInput, RecoveryBegun } from '../contracts/backup-contracts.ts';
 import { onHost } from '../contracts/host-activities.ts';
 import { refusal } from './cluster-inbox.ts';
 import { startCluster } from './start-cluster.ts';
@@ -20,7 +20,7 @@ const { concludeSeed } = proxyActivities<Activities>(persistent);
  * Creates a new cluster from another cluster's backup. Writes the new cluster's records to the store and then starts its workflow, which
  * restores the first control plane instead of initializing it. If the workflow cannot be started, the records are removed again.
  */
-export async function recoverOntoNew(input: RecoverOntoInput): Promise<RecoverLostResult> {
+export async function recoverOntoNew(input: RecoverOntoInput): Promise<RecoveryBegun> {
   const { name, checked } = input;
   // Checks again whether the backed-up cluster still answers, because time has passed since the user confirmed the recovery.
   const answers = await onHost(checked.host, { summary: 'check whether the backed-up cluster still answers' }).quick.isSourceServing(

@@ -1,9 +1,10 @@
 import type { BackupRetention } from '../../api/backup-schedule.ts';
 import type { BackupOrigin } from '../../domain/backup/backup-manifest.ts';
-import type { BackupResult } from '../../domain/backup/backup-view.ts';
+import type { RecoverRequest } from '../../domain/commands/recover.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
 import { type EndpointChoice } from '../../domain/recovery/decide-endpoint.ts';
 import type { Restorable } from '../../domain/recovery/restorable.ts';
+import type { RecoveryBackupResult } from '../../domain/recovery/safety-backup.ts';
 
 /**
  * Inputs and results of the workflows for backups and recoveries. The CLI, schedules and the cluster workflow start
@@ -33,13 +34,10 @@ export type BackupInput = {
   readonly isLast?: true;
 };
 
-/** `survivor`: a backup for the recovery to restore, taken only if etcd has no majority. `present`: the state that it replaces. `paused`: the state after the control planes have stopped; they start again if it fails. */
+/** `survivor`: a backup for the recovery to restore, taken only if etcd has no majority. `present`: the state that it replaces. `paused`: the state after the control planes have stopped. */
 export type RecoveryBackupInput = Pick<BackupInput, 'cluster' | 'id' | 'uid' | 'actor' | 'reason'> & {
   readonly of: 'survivor' | 'present' | 'paused';
 };
-
-/** The backup, or why it failed. Neither is set if none was needed. */
-export type RecoveryBackupResult = Partial<BackupResult> & { readonly problem?: string };
 
 export type BackupLocation = ({ readonly kind: 'file'; readonly path: string } | { readonly kind: 'url'; readonly url: string }) & {
   readonly bytes: number;
@@ -49,6 +47,17 @@ export type BackupLocation = ({ readonly kind: 'file'; readonly path: string } |
 export function backupScheduleId(cluster: string): string {
   return `cluster/${cluster}/backup-schedule`;
 }
+
+/** Input of `recoverManagedCluster`. */
+export type RecoverManagedInput = {
+  readonly cluster: { readonly name: string; readonly uid: string };
+  /** The checked backup to restore. Undefined for a move to new addresses, which takes its own. */
+  readonly backup?: RecoverRequest['backup'];
+  readonly request: Omit<RecoverRequest, 'backup' | 'isComplete'>;
+  /** Result of the attempt to back up a survivor, which makes another backup needless while etcd has no majority. */
+  readonly survivor?: RecoveryBackupResult;
+  readonly skipBackup?: true;
+};
 
 /**
  * Input of `recoverLostCluster`, for a cluster without a workflow. `backup` is the result of `checkBackup`. `changes` lists the data losses
@@ -60,10 +69,14 @@ export type RecoverLostInput = {
   readonly uid: string;
   readonly backup: Restorable;
   readonly changes: readonly string[];
+  readonly skipBackup?: true;
+  readonly allowDataLoss?: true;
   readonly actor: string;
   readonly reason?: string;
 };
-export type RecoverLostResult = { readonly operationId: string };
+
+/** `present` is the backup of the state that the recovery replaces, if the workflow has tried to take one. */
+export type RecoveryBegun = { readonly operationId: string; readonly present?: RecoveryBackupResult };
 
 /**
  * Input of `recoverOntoNew`, which creates a cluster from another's backup. `checked` is the result of `checkSource`. `changes` lists the

@@ -81,6 +81,7 @@ export const workflowTypes = {
   backup: 'backupCluster',
   backupForRecovery: 'backupForRecovery',
   scheduledPatch: 'startScheduledPatch',
+  recoverManaged: 'recoverManagedCluster',
   recoverLost: 'recoverLostCluster',
   recoverOnto: 'recoverOntoNew',
   autoscale: 'autoscaleCluster',

@@ -29,7 +29,9 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
         remote.deliverSnapshot({ ...task, backup: backup.id, ...(from === undefined ? {} : { of: from.cluster }) }),
       );
       await run.phase('load balancer backend', ({ quick }) => quick.setBackends(apiServerBackends(input, task.machine)));
-      await bootstrapMachine(input, run, 'restore', { restore: { backup, acceptedAt: recovery.acceptedAt } });
+      await bootstrapMachine(input, run, 'restore', {
+        restore: { backup, acceptedAt: recovery.acceptedAt, ...(from?.keys === 'own' && { isClone: true }) },
+      });
       await run.phase('API server', ({ wait }) => wait.waitForApiServer(task));
       result = await setWebhooksAside();
       // Skippable, because an admission policy of the snapshot may refuse bindings. The health watch then catches up.
@@ -48,7 +50,11 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
     // Sets the webhooks aside again if this step continues after a cancel, because `putLeftWebhooksBack` has restored them.
     result ??= await setWebhooksAside();
     await finishNode(input, run);
-    return result;
+    if ([...input.machines, ...(input.workersInBreakfix ?? [])].every(({ formerClaims }) => formerClaims === undefined)) return result;
+    const { data } = await run.phase('volumes of the backup', ({ facts }) =>
+      facts.observePlanFacts({ ...clusterScope(input), machines: [task.machine], data: true }),
+    );
+    return { ...result, ...(data?.known === true && { data: data.value }) };
   });
 }
 

@@ -155,6 +155,7 @@ const rendered = {
 /** Functions whose scripts are golden files. */
 const inGoldenFiles = [
   'configureBalancerScript',
+  'detachCloneScript',
   'frameScript',
   'kubeadmScript',
   'renderDurableScript',

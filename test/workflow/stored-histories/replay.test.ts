@@ -34,6 +34,7 @@ const unrecorded = [
   'planClusters',
   'readFleet',
   'recoverLostCluster',
+  'recoverManagedCluster',
   'rehearseManifest',
   'reinstallHost',
   'releaseCluster',

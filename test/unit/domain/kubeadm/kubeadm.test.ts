@@ -55,12 +55,12 @@ const addon = z.object({ disabled: z.boolean() }).optional();
 const clusterConfigurationSchema = z.object({ kind: z.literal('ClusterConfiguration'), dns: addon, proxy: addon });
 const plain = { desired: desired(1, 1), allocation };
 const stages: readonly KubeadmStage[] = ['init', 'restore', 'join', 'prepare', 'etcd', 'serve'];
-const script = (stage: KubeadmStage, more: Partial<ReturnType<typeof kubeadmOptions>> = {}): string =>
+const script = (stage: KubeadmStage, more: Partial<ReturnType<typeof kubeadmOptions>> = {}, of: { isClone?: true } = {}): string =>
   kubeadmScript({
     stage,
     machine: machine('cp-1'),
     options: { ...kubeadmOptions(plain.desired, machine('cp-1'), 'join'), ...more },
-    restore: { backup: { id: 'b-1', createdAt: 0, kubernetesVersion: 'v1.34.4' }, acceptedAt: 1 },
+    restore: { backup: { id: 'b-1', createdAt: 0, kubernetesVersion: 'v1.34.4' }, acceptedAt: 1, ...of },
   });
 const older = releaseOf('v1.33.13').etcdImageTag;
 
@@ -197,6 +197,15 @@ describe('kubeadm scripts', () => {
       expect(execFileSync('sh', ['-n'], { input: upgradeScript({ part, version: 'v1.34.4', verbosity: 5 }), encoding: 'utf8' })).toBe('');
     },
   );
+
+  test('a clone is detached from its original before the controller manager and the scheduler start', async () => {
+    const text = script('restore', {}, { isClone: true });
+    await expect(text).toMatchFileSnapshot('../../../golden/kubeadm/stage-restore-clone.sh');
+    const before = skipped(text.slice(0, text.indexOf('until detach_clone')));
+    expect(before.map((left) => [...left])).toEqual([
+      expect.arrayContaining(['control-plane/controller-manager', 'control-plane/scheduler']),
+    ]);
+  });
 
   test("a restore from a backup skips kubeadm's add-ons and the phases that the manifest skips", () => {
     const text = script('restore', { skipPhases: ['show-join-command', 'addon'] });
