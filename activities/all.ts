@@ -13,6 +13,7 @@ import { assertOwnHost } from './adopt/behind-fence.ts';
 import { createAdoptActivities } from './adopt/adopt-activities.ts';
 import { createAdoptKubeadmActivities } from './adopt/adopt-kubeadm-activities.ts';
 import { createAutoscalerActivities } from './autoscaler/autoscaler-activities.ts';
+import { createAuditLogActivities } from './backup/audit-log-activities.ts';
 import { createBackupActivities } from './backup/backup-activities.ts';
 import { createBackupCopyActivities } from './backup/copy-activities.ts';
 import { createBackupReportActivities } from './backup/report-activities.ts';
@@ -177,6 +178,7 @@ export function createActivities(services: Services, deps: Deps) {
     ...createBackupActivities(onHosts, deps.workerVersion),
     ...createBackupRequestActivities(services, toolsOf),
     ...createBackupScheduleActivities(services),
+    ...createAuditLogActivities(services),
     ...createBackupCopyActivities(services),
     ...createBackupReportActivities(services),
     ...createLookActivities({ ...serving, apiClients, sendPage: deps.sendPage }),

@@ -309,7 +309,7 @@ export type DeliveredResource = {
 /** A ClusterResourceSet that selects this cluster. Its resources are applied in the order of the list. */
 export type ResourceSet = {
   readonly name: string;
-  /** ApplyOnce creates missing objects. Reconcile also updates existing objects to match the set. */
+  /** ApplyOnce creates missing objects, and updates those that the manifest changes. Reconcile updates all. */
   readonly strategy: 'ApplyOnce' | 'Reconcile';
   readonly resources: readonly DeliveredResource[];
   /** True if the set is applied after the Helm releases. */

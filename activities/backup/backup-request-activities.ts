@@ -13,6 +13,7 @@ import { namesOf } from '../../domain/loss/loss.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { damageKeyOf, writeDamage } from './damage-marks.ts';
 import { BackupDamagedError, BackupTruncatedError } from './errors.ts';
+import { observeOwnHost } from './observe-own-host.ts';
 import { unsealKeys } from './backup-key.ts';
 import { verifyBackup } from './verify-backup.ts';
 import type { EtcdTools } from './throwaway-etcd.ts';
@@ -33,10 +34,11 @@ export function createBackupRequestActivities(
     keys,
     schedules,
     drills,
+    copies,
     box,
     now,
     records,
-  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'schedules' | 'drills' | 'box' | 'now'> & {
+  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'schedules' | 'drills' | 'copies' | 'box' | 'now'> & {
     readonly records: Pick<Services['records'], 'findByName'>;
   },
   etcdTools: (kubernetesVersion: string) => EtcdTools,
@@ -70,7 +72,8 @@ export function createBackupRequestActivities(
       }
       const refusal = findBackupRefusal(state, request);
       if (refusal !== undefined) throw new AdmissionRefusedError(`${refusal}. No backup was taken; earlier ones are unharmed.`);
-      return backupSourceOf(state);
+      const { storedOn } = await observeOwnHost({ destination, copies }, identity.uid, state.machines);
+      return { ...backupSourceOf(state), ...(storedOn !== undefined && { isOnOwnHost: true }) };
     },
 
     async listBackups(request: { cluster: string }): Promise<BackupList> {
@@ -105,10 +108,10 @@ export function createBackupRequestActivities(
         const good = backups.filter(({ damaged }) => damaged === undefined);
         const newest = findNewest(backups);
         const damaged = backups.filter(({ damaged: damage }) => damage !== undefined).map(({ id }) => id);
-        const ours = (await records.findByName(cluster))?.machines.find(({ runsSlipway }) => runsSlipway);
+        const { machines = [] } = (await records.findByName(cluster)) ?? {};
         return {
           ...common,
-          ...(ours !== undefined && (await destination.isLocal?.()) === true && { onlyOn: ours.name }),
+          ...(await observeOwnHost({ destination, copies }, uid, machines)),
           count: good.length,
           ...(damaged.length === 0 ? {} : { damaged }),
           ...(newest === undefined

@@ -27,8 +27,8 @@ function rank({ kind }: DeliveredObject): number {
 }
 
 /**
- * Creates the missing objects of a ClusterResourceSet; the strategy 'Reconcile' also updates existing ones. Continues after an object
- * fails, because it may depend on a later object and succeed on a retry.
+ * Creates the missing objects of a ClusterResourceSet; also updates those in `changed`, and with the strategy 'Reconcile' all.
+ * Continues after an object fails, because it may depend on a later object and succeed on a retry.
  * @returns the API server's warnings, also for objects that exist, because an earlier attempt may have created them
  * @throws ApiUnreachableError
  * @throws ObjectsNotAcceptedError if a retry may create all failed objects
@@ -38,19 +38,22 @@ export async function deliverObjects(request: {
   readonly api: Pick<ObjectApi, 'send' | 'takeWarnings'>;
   readonly objects: readonly DeliveredObject[];
   readonly strategy: 'ApplyOnce' | 'Reconcile';
+  readonly changed?: readonly DeliveredObject[];
   readonly signal: AbortSignal;
 }): Promise<readonly ApiWarning[]> {
   const { api, strategy, signal } = request;
   const failed: string[] = [];
   const warnings: ApiWarning[] = [];
+  const changed = new Set(request.changed);
   let mayPass = true;
   for (const object of request.objects.toSorted((a, b) => rank(a) - rank(b))) {
     signal.throwIfAborted();
+    const how = strategy === 'Reconcile' || changed.has(object) ? 'apply' : 'create';
     try {
-      await api.send(object, strategy === 'Reconcile' ? 'apply' : 'create');
+      await api.send(object, how);
     } catch (error) {
       signal.throwIfAborted();
-      if (strategy === 'ApplyOnce' && statusOf(error) === 409) continue;
+      if (how === 'create' && statusOf(error) === 409) continue;
       // Stops at an unreachable API server, because the other objects would fail too. The step retries later.
       if (error instanceof ApiUnreachableError) throw error;
       failed.push(`${object.kind} ${object.metadata.name}: ${describe(error)}`);

@@ -18,6 +18,7 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 import { tellOfNode, untilNodeReady, type NodeTask } from './until-node-ready.ts';
 import { untilKubeletsServe } from './until-kubelets-serve.ts';
+import { canonicalHash } from '../../domain/rollout/canonical-hash.ts';
 import { onHostQueue } from '../runtime/placement.ts';
 import { withoutEndpoint } from '../../domain/node/serving-request.ts';
 
@@ -30,6 +31,10 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
   const reveal = async (value: SecretValue): Promise<string> => {
     if ('ref' in value) return secrets.resolveSecret(value.ref);
     throw new Error('the objects of a ClusterResourceSet were not stored when its manifest was accepted');
+  };
+  const hashObjects = async (sets: readonly ResourceSet[]): Promise<ReadonlySet<string>> => {
+    const texts = await Promise.all(sets.flatMap(({ resources }) => resources).map(({ content }) => reveal(content)));
+    return new Set(texts.flatMap((text) => readObjects(text) ?? []).map((object) => canonicalHash(object)));
   };
   const workloadsIn = createSetWorkloads(secrets);
   const waitFor = (request: ClusterScope & { timeoutMs: number }, how: Omit<WorkloadsWait, 'deadline' | 'now' | 'onProgress'>) =>
@@ -102,19 +107,22 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
     },
 
     /**
-     * Applies the objects of one ClusterResourceSet in the order of its resources.
+     * Applies the objects of one ClusterResourceSet in the order of its resources. ApplyOnce updates only the objects that differ from
+     * one of `earlierSets`.
      * @throws DeliveryError, ObjectsNotAcceptedError
      */
     async applyResourceSet(
-      request: ClusterScope & { set: ResourceSet },
+      request: ClusterScope & { set: ResourceSet; earlierSets?: readonly (readonly ResourceSet[])[] },
     ): Promise<{ readonly warnings: readonly string[]; readonly hasWorkloads: boolean; readonly hasNetwork: boolean }> {
       const { name, strategy, resources } = request.set;
       const warnings: string[] = [];
       let [hasWorkloads, hasNetwork] = [false, false];
+      const earlier = strategy === 'ApplyOnce' ? await Promise.all((request.earlierSets ?? []).map(hashObjects)) : [];
       for (const resource of resources) {
         reportProgress({ phase: `ClusterResourceSet ${name}`, waitingFor: `the objects of ${resource.kind} ${resource.name}` });
         const objects = readObjects(await reveal(resource.content)) ?? [];
-        const warned = await workload.deliver(apiAccess(request), { objects, strategy }, cancellationSignal());
+        const changed = objects.filter((object) => earlier.some((hashes) => !hashes.has(canonicalHash(object))));
+        const warned = await workload.deliver(apiAccess(request), { objects, strategy, changed }, cancellationSignal());
         warnings.push(...warned.map((warning) => `ClusterResourceSet ${name}: ${describeWarning(warning, resource.kind)}`));
         hasWorkloads ||= workloadsOf(objects, 'default').length > 0;
         hasNetwork ||= objects.some(bringsNetwork);

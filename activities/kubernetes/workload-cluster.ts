@@ -182,9 +182,9 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
       await ifThere((await clientsOf(access)).objects(signal).delete({ apiVersion, kind, metadata }));
     },
 
-    async deliver(access, { objects, strategy }, signal) {
+    async deliver(access, delivery, signal) {
       const clients = await clientsOf(access);
-      return deliverObjects({ api: clients.objects(signal), objects, strategy, signal });
+      return deliverObjects({ api: clients.objects(signal), ...delivery, signal });
     },
 
     async findChanged(access, objects, signal) {

@@ -77,7 +77,17 @@ export function createPools({ store, box, now, onSaved }: Deps) {
         if (saved === undefined) return undefined;
         const { parameters, bastion, minMachines, maxMachines, idleTimeoutMs } = saved.pool.provisioner;
         const { savedAt } = saved;
-        return { name, savedAt, parameters, minMachines, maxMachines, idleTimeoutMs, orders, uses, ...defined({ bastion, listing, seen, gone }) };
+        return {
+          name,
+          savedAt,
+          parameters,
+          minMachines,
+          maxMachines,
+          idleTimeoutMs,
+          orders,
+          uses,
+          ...defined({ bastion, listing, seen, gone }),
+        };
       },
     );
 

@@ -106,12 +106,16 @@ export interface WorkloadCluster {
   /** Deletes an object, if it exists. */
   deleteObject(access: ApiAccess, object: DeliveredObject, signal: AbortSignal): Promise<void>;
   /**
-   * Creates the missing objects of a ClusterResourceSet. With the strategy 'Reconcile', also updates existing ones.
+   * Creates the missing objects of a ClusterResourceSet. Also updates those in `changed`, and with the strategy 'Reconcile' all.
    * @throws DeliveryError or ObjectsNotAcceptedError if an object could not be created. Their messages do not contain the object's content.
    */
   deliver(
     access: ApiAccess,
-    delivery: { readonly objects: readonly DeliveredObject[]; readonly strategy: 'ApplyOnce' | 'Reconcile' },
+    delivery: {
+      readonly objects: readonly DeliveredObject[];
+      readonly strategy: 'ApplyOnce' | 'Reconcile';
+      readonly changed?: readonly DeliveredObject[];
+    },
     signal: AbortSignal,
   ): Promise<readonly ApiWarning[]>;
   /** Returns the given ClusterResourceSet objects that have drifted: they were deleted, or a field that Slipway set was changed. */

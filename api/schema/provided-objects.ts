@@ -59,10 +59,10 @@ export const clusterResourceSetSchema = object({
     resources: list(resource, { max: LIMITS.resources, key: ({ kind, name }) => `${kind}/${name}` })
       .optional()
       .describe('ConfigMaps and Secrets of the manifest, applied in this order.'),
-    strategy: z
-      .enum(['', 'ApplyOnce', 'Reconcile'])
-      .optional()
-      .meta({ description: 'ApplyOnce creates missing objects; Reconcile also updates existing ones.', default: 'ApplyOnce' }),
+    strategy: z.enum(['', 'ApplyOnce', 'Reconcile']).optional().meta({
+      description: 'ApplyOnce creates missing objects, and updates those that the manifest changes; Reconcile updates all.',
+      default: 'ApplyOnce',
+    }),
   }),
   status,
 });

@@ -1,16 +1,16 @@
 import { defined } from '../../api/defined.ts';
 import { currentCaller } from '../../client/actor.ts';
-import { ConflictError } from '../../client/errors.ts';
+import { ConflictError, UsageError } from '../../client/errors.ts';
 import { shellWord } from '../../client/shell-word.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.ts';
 import { awaitFirstBackup } from '../backup/first-backup.ts';
 import { settleAfterwards } from '../change/settle-installation.ts';
 import { exitCodeOf } from '../exit-codes.ts';
-import { writePrivateFile } from '../kubeconfig/private-file.ts';
+import { refuseOverwrite, writePrivateFile } from '../kubeconfig/private-file.ts';
 import { writeValue } from '../output.ts';
 import { renderNext } from '../render/next.ts';
-import { colorsFor, writeData, writeStory, writeSuccess, writeDocument } from '../terminal.ts';
+import { colorsFor, writeData, writeStory, writeSuccess, writeWarning, writeDocument } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { renderKubeadmReport } from './render-report.ts';
 
@@ -47,7 +47,14 @@ export async function adoptKubeadm(flags: AdoptKubeadmFlags): Promise<void> {
         : { unchanged: 'nothing was changed' }),
     }),
   );
-  if (manifest !== undefined) writeManifest(report, manifest);
+  try {
+    if (manifest !== undefined) writeManifest(report, manifest);
+  } catch (error) {
+    // The take-over has succeeded, whatever becomes of the file.
+    if (machines === undefined || !(error instanceof UsageError)) throw error;
+    writeWarning(`the manifest was not written: ${error.message}. It was:`);
+    writeManifest(report, '-');
+  }
   if (output !== 'table') await writeValue(report, output);
   else if (manifest !== '-') writeData(renderKubeadmReport(report, { now: Date.now(), colors: colorsFor(process.stdout) }));
   if (machines !== undefined) return concludeTakeOver(report, machines);
@@ -69,6 +76,7 @@ function writeManifest({ manifest, cluster }: KubeadmReport, file: string): void
     });
   }
   if (file === '-') return writeDocument(manifest);
+  refuseOverwrite(file, (text) => text === manifest);
   writePrivateFile(file, manifest);
   writeStory(`wrote ${file}`);
 }

@@ -33,21 +33,21 @@ export async function exportKeys(filename: string): Promise<void> {
 
 /** Writes the backup keys to a new file. Marks them as exported only after the file is written. */
 export async function writeKeys(session: TemporalSession, filename: string): Promise<void> {
-    const text = await askSealed(session, {
-      type: 'exportBackupKeys',
-      idPrefix: 'installation/export-backup-keys',
-      context: 'backup-keys',
-      input: (recipient) => ({ recipient }),
-    });
-    const { keys } = exported.parse(JSON.parse(text));
-    writePrivateFile(filename, `${JSON.stringify(JSON.parse(text), undefined, 2)}\n`);
-    const input = { keyIds: keys.map(({ keyId }) => keyId), actor: currentActor() };
-    await runWorkflow(session, {
-      type: 'confirmBackupKeyExport',
-      idPrefix: 'installation/backup-key-exported',
-      input,
-      unchanged: `${filename} was written and is valid, but the installation could not record the export`,
-    });
+  const text = await askSealed(session, {
+    type: 'exportBackupKeys',
+    idPrefix: 'installation/export-backup-keys',
+    context: 'backup-keys',
+    input: (recipient) => ({ recipient }),
+  });
+  const { keys } = exported.parse(JSON.parse(text));
+  writePrivateFile(filename, `${JSON.stringify(JSON.parse(text), undefined, 2)}\n`);
+  const input = { keyIds: keys.map(({ keyId }) => keyId), actor: currentActor() };
+  await runWorkflow(session, {
+    type: 'confirmBackupKeyExport',
+    idPrefix: 'installation/backup-key-exported',
+    input,
+    unchanged: `${filename} was written and is valid, but the installation could not record the export`,
+  });
   const { keyIds } = input;
   writeStory(`wrote ${filename} (mode 0600) with ${keyIds.length === 1 ? `key ${keyIds[0]}` : `keys ${keyIds.join(', ')}`}`);
   writeStory('Move the file to another computer. Together with a backup, it gives full access to the cluster.');

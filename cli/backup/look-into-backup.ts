@@ -20,7 +20,8 @@ import { shellWord } from '../../client/shell-word.ts';
 import { untilDetached } from '../signals.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { writeData, writeStory, writeWarning } from '../terminal.ts';
-import { writePrivateFile } from '../kubeconfig/private-file.ts';
+import { refuseOverwrite, writePrivateFile } from '../kubeconfig/private-file.ts';
+import { isKubeconfigOf } from '../kubeconfig/renewable.ts';
 import { printable } from '../../domain/printable.ts';
 import { exactly } from '../../api/exact-json.ts';
 import { writeYaml } from './write-yaml.ts';
@@ -45,6 +46,11 @@ async function ask(cluster: string, given: string | undefined, flags: KeyFlag, l
 const textOf = (pages: readonly Uint8Array[]): string => gunzipSync(Buffer.concat(pages)).toString();
 
 export async function openBackup(cluster: string, given: string | undefined, flags: OpenFlags): Promise<void> {
+  if (flags.filename !== undefined)
+    refuseOverwrite(
+      flags.filename,
+      isKubeconfigOf((entry) => entry.startsWith(`slipway-${cluster}-backup-`)),
+    );
   const { id, pages } = await ask(cluster, given, flags, { verb: 'open', ttlMs: flags.ttl });
   const { kubeconfig, host, port, until }: OpenBackup = JSON.parse(textOf(pages));
   writeStory(`backup ${id} can be read at 127.0.0.1:${port} on ${host} until ${describeDateTime(until)}`);

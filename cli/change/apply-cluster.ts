@@ -27,6 +27,9 @@ import { colorsFor, writeStory, writeSuccess } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { followAnswer, followOthers } from './carry-out.ts';
 import { requestPlan, agreeToLose } from './change-after-plan.ts';
+import { awaitFirstBackup } from '../backup/first-backup.ts';
+import { needsBackups } from '../../domain/backup/wanted-schedule.ts';
+import { planSettling } from './settle-installation.ts';
 import { heedOtherFleets } from '../fleet/other-fleets.ts';
 import { listPlannedHosts } from '../../domain/commands/planned-hosts.ts';
 
@@ -57,10 +60,12 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
     }
     if (plan.action === 'change') await heedOtherFleets(session, [desired.name], {});
     const agreement = agreeToLose(plan, flags);
+    const settling = await planSettling(session, plan.action === 'create' ? [sealed] : []);
     const changesCluster = hasChanges(plan) || agreement.mayLose !== undefined;
     if (changesCluster || inventory.changes.length > 0) {
       writeStory(renderPlan(plan, colorsFor(process.stderr), flags));
-      for (const text of inventory.changes) writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
+      for (const text of [...inventory.changes, ...settling.changes])
+        writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
       const confirmed = await confirmOrRefuse({
         yes: flags.yes,
         question: 'Apply these changes?',
@@ -71,6 +76,7 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
         return undefined;
       }
     }
+    await settling.carryOut();
     await inventory.carryOut();
     const startedAt = Date.now();
     const applied = await carryOut(session, {
@@ -83,6 +89,7 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
       writeStory(renderPlan(plan, colorsFor(process.stderr), flags));
       process.exitCode = exitCodeOf('differs');
     }
+    if (plan.action === 'create' && needsBackups(sealed) && flags.detach !== true) await awaitFirstBackup(session, desired.name);
     if (plan.action !== 'create' && applied.result !== 'unchanged') await followOthers(session, desired.name, { ...flags, startedAt });
     return applied;
   });
@@ -109,7 +116,12 @@ export async function createCluster(desired: DesiredCluster, flags: ApplyFlags):
     const found = await findCluster(session, name);
     // The cluster's workflow refuses the request if somebody creates or changes the cluster meanwhile.
     const asNew = { seenSpecification: specificationHash(undefined) };
-    if (found === undefined) return carryOut(session, { desired: sealed, flags, changeRequest: asNew });
+    if (found === undefined) {
+      await (await planSettling(session, [sealed])).carryOut();
+      const created = await carryOut(session, { desired: sealed, flags, changeRequest: asNew });
+      if (needsBackups(sealed) && flags.detach !== true) await awaitFirstBackup(session, name);
+      return created;
+    }
     const plan = await requestPlan(session, { cluster: name, command: 'apply', request: { desired: sealed } }, flags);
     if (plan.action === 'change' || (plan.action === 'resume' && found.phase === 'Provisioned')) {
       throw new ConflictError({

@@ -41,7 +41,9 @@ function settling(session: TemporalSession, { isFirst, isKeyExported }: Readonly
   const installs = wantsService && obstacle === undefined;
   return {
     changes: [
-      ...(isKeyExported ? [] : [`the backup key is written to ${keyFolder(home)}; move it to another computer, because no backup opens without it`]),
+      ...(isKeyExported
+        ? []
+        : [`the backup key is written to ${keyFolder(home)}; move it to another computer, because no backup opens without it`]),
       ...(installs ? [`Slipway becomes a service that ${serviceManager.name} starts ${serviceManager.starts}, so that backups go on`] : []),
     ],
     async carryOut() {

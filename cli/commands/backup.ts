@@ -103,6 +103,17 @@ function registerRest(command: Command): void {
     .action(async (cluster: string, id: string, flags: { readonly filename?: string }) =>
       (await import('../backup/download-backup.ts')).downloadBackup(cluster, id, flags),
     );
+  command
+    .command('audit-log')
+    .summary('print the audit logs of former control planes')
+    .description(
+      'Prints the audit logs that Slipway has saved before it removed control planes, oldest first. Works for deleted clusters too.',
+    )
+    .argument(...clusterArgument)
+    .option('--machine <name>', 'print only the log of this Machine')
+    .action(async (cluster: string, flags: { readonly machine?: string }) =>
+      (await import('../backup/audit-log.ts')).printAuditLogs(cluster, flags),
+    );
 }
 
 function registerSchedule(command: Command): void {

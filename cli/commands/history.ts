@@ -6,7 +6,7 @@ import { parseNameOrResource } from '../arguments/resources.ts';
 import { countArgument, refuseFlags } from '../flags.ts';
 import { fetchHistory } from '../history/fetch-history.ts';
 import type { ClusterHistory } from '../history/history.ts';
-import { writePrivateFile } from '../kubeconfig/private-file.ts';
+import { refuseOverwrite, writePrivateFile } from '../kubeconfig/private-file.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatTime } from '../render/age.ts';
 import { renderHistory, renderWarnings } from '../render/history.ts';
@@ -59,6 +59,7 @@ async function print(history: ClusterHistory, { timeline, output }: HistoryFlags
     const page = renderTimelinePage(history, { version: slipwayVersion() });
     if (timeline === '-') return writeDocument(page);
     const file = timeline === true ? `${history.name}-timeline.html` : timeline;
+    refuseOverwrite(file, (text) => text.startsWith('<!doctype html>') && text.includes(`<title>${history.name}: timeline</title>`));
     writePrivateFile(file, page);
     return writeStory(`wrote ${file}: open it in a browser`);
   }

@@ -14,7 +14,9 @@ import { followAnswer } from '../change/carry-out.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
 import { fetchGrantedKubeconfig } from '../kubeconfig/get-kubeconfig.ts';
-import { writePrivateFile } from '../kubeconfig/private-file.ts';
+import { refuseOverwrite, writePrivateFile } from '../kubeconfig/private-file.ts';
+import { entryName } from '../kubeconfig/remove.ts';
+import { isKubeconfigOf, releasedNote } from '../kubeconfig/renewable.ts';
 import { outputOption, writeValue, type OutputFlags } from '../output.ts';
 import { renderPlanNotes } from '../render/plan.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
@@ -52,12 +54,16 @@ async function release(session: TemporalSession, cluster: string, flags: Release
   }
   // A release that has begun may have forgotten the keys. The command that began it has written the kubeconfig.
   const kubeconfig = decision.answer.result === 'started' ? (flags.filename ?? `${cluster}.kubeconfig`) : undefined;
+  // An interrupted command may have written the file already.
+  const isOwn = (text: string): boolean =>
+    isKubeconfigOf((entry) => entry === entryName(cluster))(text.includes(state.identity.uid) ? text.replace(releasedNote, '') : text);
+  if (kubeconfig !== undefined) refuseOverwrite(kubeconfig, isOwn);
   await showPlan(session, state, kubeconfig, flags);
   if (flags.dryRun === true) return;
   if (kubeconfig !== undefined) {
     const [question, what] = [`Release cluster ${cluster}?`, `releasing cluster ${cluster} makes Slipway forget its keys`];
     if (!(await confirmOrRefuse({ yes: flags.yes, question, what }))) return writeStory(`cluster ${cluster} was not released`);
-    writePrivateFile(kubeconfig, await fetchGrantedKubeconfig(session, state));
+    writePrivateFile(kubeconfig, releasedNote + (await fetchGrantedKubeconfig(session, state)));
     writeStory(`wrote ${kubeconfig} (mode 0600)`);
   }
   const answer = await sendCommand(session, { cluster, command: 'release', request });

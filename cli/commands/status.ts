@@ -32,7 +32,9 @@ export function register(command: Command): void {
         const entrances = describeEntrances(localHome(), answers('web ui'), status.closed === undefined ? status.webUi : undefined);
         if (entrances !== undefined) writeStory(entrances);
         if (status.service === 'none' && status.components.some(({ pid }) => pid !== undefined)) {
-          writeStory('Slipway is not a service, so it stays down and takes no backups after a reboot or a crash. To change that: slipway up --service');
+          writeStory(
+            'Slipway is not a service, so it stays down and takes no backups after a reboot or a crash. To change that: slipway up --service',
+          );
         }
         if (!status.healthy) writeStory(renderNext([nextStep(status)]));
       }

@@ -67,11 +67,15 @@ async function agreeOnPlan(
   const { members, hash } = plan;
   if (flags.plan !== undefined && hash !== flags.plan) throw otherPlan(where, { wanted: flags.plan, now: hash });
   const coming = new Set(members.filter((member) => member.plan.action === 'create').map((member) => member.plan.cluster));
-  const settling = await planSettling(session, plan.sealed.filter(({ name }) => coming.has(name)));
+  const settling = await planSettling(
+    session,
+    plan.sealed.filter(({ name }) => coming.has(name)),
+  );
   if (hash !== undefined || inventory.changes.length > 0) {
     const shown = { ...fleet, plans: members.map((member) => member.plan), hash: hash ?? null };
     writeStory(renderFleetPlan(shown, colorsFor(process.stderr), flags));
-    for (const text of [...inventory.changes, ...settling.changes]) writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
+    for (const text of [...inventory.changes, ...settling.changes])
+      writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
     const what = hash === undefined ? 'the inventory would change' : `${where} would change`;
     if (!(await confirmOrRefuse({ yes: flags.yes, question: 'Apply these changes?', what }))) return undefined;
   }

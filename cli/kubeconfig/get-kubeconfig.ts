@@ -22,7 +22,9 @@ import { writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { kubeconfigFiles } from './files.ts';
 import { mergeKubeconfig } from './merge.ts';
-import { writePrivateFile } from './private-file.ts';
+import { refuseOverwrite, writePrivateFile } from './private-file.ts';
+import { entryName } from './remove.ts';
+import { isKubeconfigOf } from './renewable.ts';
 
 export type KubeconfigFlags = {
   readonly filename?: string;
@@ -45,6 +47,10 @@ export async function writeKubeconfig(names: readonly string[], flags: Kubeconfi
   const holder = holderOf(flags);
   const { filename, merge, keepContext } = flags;
   if (keepContext === true && merge !== true) throw new UsageError({ what: '--keep-context needs --merge' });
+  if (filename !== undefined && merge !== true) {
+    const isOwn = isKubeconfigOf((entry) => entry === entryName(name));
+    refuseOverwrite(filename, isOwn, ['or add --merge, to add the cluster to a kubeconfig']);
+  }
   const issued = await withTemporal(async (session) => {
     const state = await fetchCluster(session, name);
     const asked = flags.oidc === true ? fetchOidcKubeconfig(session, state) : issueKubeconfig(session, state, holder);

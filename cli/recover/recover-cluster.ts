@@ -17,6 +17,7 @@ import type { RecoverManagedInput, RecoveryBegun } from '../../workflows/contrac
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { readKeyFile, sealKey } from '../backup/key-file.ts';
+import { settleAfterwards } from '../change/settle-installation.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import type { DataLossFlags, FollowFlags } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
@@ -89,8 +90,10 @@ export async function followRecovery(
 ): Promise<void> {
   const key = flags.key === undefined ? undefined : await readKeyFile(flags.key);
   await withTemporal(async (session) => {
-    const operationId = await start(session, { name, state: await findCluster(session, name), key });
+    const state = await findCluster(session, name);
+    const operationId = await start(session, { name, state, key });
     if (operationId === undefined) return writeStory('nothing was changed');
+    if (state === undefined) await settleAfterwards(session);
     if (flags.detach !== true) await runFollowed(session, { cluster: name, operationId, timeoutMs: flags.timeout });
   });
 }

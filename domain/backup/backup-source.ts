@@ -18,6 +18,8 @@ export type BackupSource = {
   readonly lost: readonly string[];
   /** When the last recovery began, in epoch milliseconds. Undefined: the state remembers none. */
   readonly recoveredAt?: number;
+  /** True if Slipway runs on one of the cluster's hosts, and its backups lie there. */
+  readonly isOnOwnHost?: true;
   /** Absolute paths to back up together with etcd's snapshot. */
   readonly files: readonly string[];
 };

@@ -34,5 +34,10 @@ export function judgeBackups(state: ClusterState, observed: Omit<BackupFacts, 's
     return { cluster, reason, message, isUsable: isAlone };
   }
   if (!isDeclined) return undefined;
-  return { cluster, reason: 'Declined', message: `its owner has declined scheduled backups; the newest is ${facts.newest?.id}`, isUsable: true };
+  return {
+    cluster,
+    reason: 'Declined',
+    message: `its owner has declined scheduled backups; the newest is ${facts.newest?.id}`,
+    isUsable: true,
+  };
 }

@@ -153,9 +153,18 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
     ...(desired.rotateKeys && { keys: state.keys ?? { rotated: {} } }),
     desired,
     addonsReady: state.addonsReady && addonsHash(desired) === addonsHash(state.desired),
+    ...rememberSets(state, desired),
     revision: state.revision + 1,
     ...wholeBefore(state),
   };
+}
+
+/** Keeps the ClusterResourceSets that a change replaces, so that the objects which it changes are updated in spite of ApplyOnce. */
+function rememberSets({ desired, addonsReady, earlierSets = [] }: ClusterState, next: DesiredCluster): Pick<ClusterState, 'earlierSets'> {
+  const { resourceSets: before = [] } = desired;
+  if (canonicalHash(before) === canonicalHash(next.resourceSets ?? [])) return {};
+  const others = addonsReady ? [] : earlierSets.filter((sets) => canonicalHash(sets) !== canonicalHash(before));
+  return { earlierSets: [...others, before] };
 }
 
 /** True if no `kubeadm init` has succeeded or runs, and the control planes that are made have the version to run it with. */

@@ -1,6 +1,7 @@
 import type { Loss } from './loss.ts';
 import { type BackupRemoval, lostWithBackups } from './with-backups.ts';
 import { type ClusterDeletion, lostWithCluster } from './with-cluster.ts';
+import { type FileWrite, lostWithFile } from './with-file.ts';
 import { type HostWipe, lostWithHost } from './with-host.ts';
 import { type MachineRemoval, lostWithMachine } from './with-machine.ts';
 import { type RecoveryRemovals, lostInRecovery } from './with-recovery.ts';
@@ -11,6 +12,7 @@ export type Destruction =
   | ({ readonly action: 'remove backups' } & BackupRemoval)
   | ({ readonly action: 'wipe host' } & HostWipe)
   | ({ readonly action: 'recover' } & RecoveryRemovals)
+  | ({ readonly action: 'write file' } & FileWrite)
   | ({ readonly action: 'delete cluster' } & ClusterDeletion);
 
 /** Returns what an action would destroy. Every path that destroys asks this first, and goes on only if `withoutAgreed` leaves nothing. */
@@ -24,6 +26,8 @@ export function findLosses(destruction: Destruction): readonly Loss[] {
       return lostWithHost(destruction);
     case 'recover':
       return lostInRecovery(destruction);
+    case 'write file':
+      return lostWithFile(destruction);
     case 'delete cluster':
       return lostWithCluster(destruction);
   }

@@ -37,7 +37,11 @@ export function atVersions(desired: DesiredCluster, version: string): DesiredClu
 export function restoredSpecification(current: DesiredCluster, backup: Restorable): DesiredCluster {
   const { endpoint, rotateKeys, runtime } = current;
   const { secretsKey = 0 } = current.controlPlane;
-  const { endpoint: _former, controlPlane, ...rest } = atVersions(keepProtection(keepSchedule(backup.desired, current), current), backup.kubernetesVersion);
+  const {
+    endpoint: _former,
+    controlPlane,
+    ...rest
+  } = atVersions(keepProtection(keepSchedule(backup.desired, current), current), backup.kubernetesVersion);
   const hasNewSeed = controlPlane.secretsKey !== undefined && seedOf(secretsKey) > seedOf(controlPlane.secretsKey);
   const desired = {
     ...rest,

@@ -1,4 +1,4 @@
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { DesiredCluster, ResourceSet } from '../../api/desired-cluster.ts';
 import type { MachineAlert } from './alert.ts';
 import type { BackupStale } from './backup-stale.ts';
 import type { BreakfixTicket } from './breakfix.ts';
@@ -118,6 +118,8 @@ export type ClusterState = {
   readonly infrastructureReady: boolean;
   /** True once the network add-on was applied. */
   readonly addonsReady: boolean;
+  /** The ClusterResourceSets of each earlier specification whose objects may still be in the cluster. Empty once the add-ons are applied. */
+  readonly earlierSets?: readonly (readonly ResourceSet[])[];
   /** True if ClusterResourceSets have delivered workloads that no step has waited for yet. */
   readonly awaitsSets?: true;
   readonly machines: readonly Machine[];

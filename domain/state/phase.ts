@@ -62,6 +62,7 @@ type Removing =
   | 'preflight'
   | 'etcd leader'
   | 'API server stopped'
+  | 'audit log'
   | 'etcd member'
   | 'taint'
   | 'out of service'

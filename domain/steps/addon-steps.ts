@@ -21,13 +21,14 @@ export const installAddonsStep = defineStep({
   inPlan: 'listed',
   takes: { minutes: 1 },
   sees: 'control planes',
-  input: (_state, { beforeCharts }) => ({ beforeCharts: beforeCharts === true }),
+  input: ({ earlierSets = [] }, { beforeCharts }) => ({ beforeCharts: beforeCharts === true, earlierSets }),
   record: {
-    done: (state, step, { hasWorkloads }: AddonsResult) => ({
-      ...recordAwaitedSets(state, step, hasWorkloads === true),
+    done(state, step, { hasWorkloads }: AddonsResult) {
+      const { earlierSets, ...rest } = recordAwaitedSets(state, step, hasWorkloads === true);
       // The manifest may have changed during the step. Older releases recorded no hash to compare, so their result is accepted.
-      addonsReady: step.beforeCharts !== true && [undefined, addonsHash(state.desired)].includes(step.brings),
-    }),
+      const addonsReady = step.beforeCharts !== true && [undefined, addonsHash(state.desired)].includes(step.brings);
+      return { ...rest, addonsReady, ...(!addonsReady && earlierSets && { earlierSets }) };
+    },
   },
   isObsolete: () => false,
 });

@@ -32,7 +32,7 @@ export const removeMachineStep = defineStep({
   onMachine: 'removal',
   disturbs: 'Pods',
   destroys: 'Machine',
-  skippable: drainPhases,
+  skippable: [...drainPhases, 'audit log'],
   inPlan: 'ordered',
   takes: { minutes: 5, orDays: true },
   sees: 'control planes',

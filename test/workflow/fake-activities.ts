@@ -159,6 +159,8 @@ function hostActivities(act: Act): FakedHostActivities {
     loadImages: onMachine('loadImages'),
     setBackends: () => act('setBackends'),
     deleteInfrastructure: answering('deleteInfrastructure', { removed: [], left: [] }),
+    copyNewestBackup: () => act('copyNewestBackup'),
+    saveAuditLog: async () => ({ warnings: [] }),
     leaveHosts: answering('leaveHosts', []),
     forgetReleasedHosts: () => act('forgetReleasedHosts'),
     renewKubeletCredential: onMachine('renewKubeletCredential'),

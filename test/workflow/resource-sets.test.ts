@@ -36,3 +36,17 @@ test('a set that brings the network is also watched at once, because no Node bec
   expect(operationOf(state).phase).toBe('Succeeded');
   expect(warningsOf(state)).toEqual(['InstallAddons: early', 'AwaitResourceSets: late']);
 });
+
+test('a change of the sets tells the delivery what they were, and only once', async () => {
+  const seen: unknown[] = [];
+  const applyResourceSet = async ({ earlierSets }: { earlierSets?: unknown }) => {
+    seen.push(earlierSets);
+    return { warnings: [], hasWorkloads: false, hasNetwork: false };
+  };
+  await using _world = await startWorld(createFakeWorld({ host: { applyResourceSet } }));
+  const desired = { ...desiredCluster('changed-sets', 1, 0), resourceSets };
+  await create(desired);
+  const state = await create({ ...desired, resourceSets: [{ ...resourceSets[0], name: 'other' }] });
+  expect(seen).toEqual([[], [resourceSets]]);
+  expect(state.earlierSets).toBeUndefined();
+});

@@ -30,6 +30,7 @@ import { hasEnded, runWorkers, sendApply, untilState, workerOptions } from './cl
 import { anyAnswer, unlessItHangs } from './simulator-calls.ts';
 import { runRequest } from './temporal.ts';
 import type { WorkflowKeeper } from '../../activities/continuation/workflow-keeper.ts';
+import { createClusterSecrets, type ClusterSecrets } from '../../activities/store/cluster-secrets.ts';
 import { createClusterRecords, type ClusterRecords } from '../../activities/store/cluster-records.ts';
 
 const example = fileURLToPath(new URL('../../examples/in-memory.yaml', import.meta.url));
@@ -44,6 +45,8 @@ export type SimulatedWorld = {
   /** Continues clusters and fleets from the store. It makes no round by itself. */
   readonly keeper: WorkflowKeeper;
   readonly records: ClusterRecords;
+  /** Opens the clusters' secrets in the worker's store. */
+  readonly openSecrets: () => Promise<ClusterSecrets>;
   /** Opens the inventory of hosts in the worker's store. */
   readonly openInventory: () => Promise<Inventory>;
   /** Runs health checks as a worker does, until `done`. */
@@ -119,6 +122,7 @@ export async function createSimulatedWorld(
     watch: activities.watch,
     keeper: activities.keeper,
     records: createClusterRecords(activities.store),
+    openSecrets: async () => createClusterSecrets({ store: activities.store, box: await unlockStore(activities.store, config.storeKey) }),
     openInventory: async () => createInventory({ store: activities.store, box: await unlockStore(activities.store, config.storeKey) }),
     lookUntil: (name, done) =>
       untilState(env, name, done, async () => {

@@ -28,7 +28,8 @@ test('an older store is adopted only with the keys that were rotated since, whic
   const { uid } = (await world.create(desired)).identity;
   const [folder, copy] = [join(world.folder, 'store/data/clusters', uid), join(world.folder, 'copy')];
   await cp(folder, copy, { recursive: true });
-  await world.secrets.saveKeyRing(uid, { ...(await world.secrets.loadKeyRing(uid)), changedAt: 77 });
+  const secrets = await world.openSecrets();
+  await secrets.saveKeyRing(uid, { ...(await secrets.loadKeyRing(uid)), changedAt: 77 });
   await world.create(simulatedDesired('rotated', 1, 1));
   const leases = () => world.call('listObjects', { cluster: uid, apiVersion: 'coordination.k8s.io/v1', kind: 'Lease' });
   await expect.poll(async () => JSON.stringify(await leases()), { timeout: 60_000 }).toContain('ring\\":77');
@@ -43,6 +44,6 @@ test('an older store is adopted only with the keys that were rotated since, whic
   await expect(adopt()).rejects.toMatchObject({ cause: { cause: { message: expect.stringContaining('adopt cluster/rotated --key') } } });
   await rename(hidden, keys);
   expect(await adopt()).toMatchObject({ changes: expect.arrayContaining([expect.stringContaining('are taken from backup')]) });
-  expect((await world.secrets.loadKeyRing(uid)).changedAt).toBe(77);
+  expect((await (await world.openSecrets()).loadKeyRing(uid)).changedAt).toBe(77);
   await handleOf('rotated').terminate('the test is over');
 });

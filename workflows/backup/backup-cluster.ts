@@ -142,6 +142,15 @@ async function backUp(
           ...(chosen.survivors && { survivor: defined({ recoveredAt }) }),
         }),
       );
+      if (source.isOnOwnHost) {
+        await phase('copy to other hosts', (summary) =>
+          proxyActivities<HostActivities>({ ...transfer, taskQueue, summary }).copyNewestBackup({ cluster }),
+        ).catch((error: unknown) => {
+          if (isCancellation(error)) throw error;
+          // The backup itself is complete, and `status` fails while it has no copy.
+          log.warn('the backup could not be copied to other hosts', { cluster: cluster.name, error: String(error) });
+        });
+      }
       const { keep } = input;
       if (keep === undefined) return { backup, removed: [], ...rest };
       try {

@@ -1,17 +1,23 @@
 import { ActivityFailure, isCancellation, proxyActivities } from '@temporalio/workflow';
+import type { HostActivities } from '../../activities/all.ts';
 import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
 import type { createObserveActivities } from '../../activities/watch/observe-activities.ts';
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import { defined } from '../../api/defined.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
+import { auditLogPaths } from '../../domain/backup/audit-log.ts';
 import type { Caller, CommandAccepted } from '../../domain/commands/command.ts';
 import { type BackupFailure, type DeletionAgreement, decideDeletion, decideWithoutBackup } from '../../domain/loss/decide-deletion.ts';
 import { type ClusterDeletion, describeLeftBehind } from '../../domain/loss/with-cluster.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { joinedControlPlanes } from '../../domain/state/machine.ts';
+import { servingHost } from '../../domain/state/serving-host.ts';
 import { unknownObservation } from '../../domain/state/observation.ts';
 import { backupCluster } from '../backup/backup-cluster.ts';
 import { refusal } from '../cluster/cluster-inbox.ts';
-import { interactive, quick } from '../contracts/activity-options.ts';
-import { controlTaskQueue as taskQueue } from '../contracts/contracts.ts';
+import { interactive, quick, remote } from '../contracts/activity-options.ts';
+import { controlTaskQueue as taskQueue, hostTaskQueue } from '../contracts/contracts.ts';
 import { toEvidence } from '../details/evidence.ts';
 
 const { sendCommand } = proxyActivities<ReturnType<typeof createCommandActivities>>({ ...quick, summary: 'send the deletion' });
@@ -49,11 +55,12 @@ export async function prepareDeletion(cluster: Target, agreement: Pick<Caller, '
   };
   const before = await check();
   if (before.action === 'delete') return { left: before.left };
-  const taken = await takeLastBackup(cluster, agreement.actor);
+  const [taken, unsaved] = await Promise.all([takeLastBackup(cluster, agreement.actor), saveAuditLogs(before.deletion.state)]);
   // A backup can take minutes, in which somebody may bind a volume or protect the cluster.
   const { deletion, left } = await check();
-  if (typeof taken === 'string') return { backup: taken, left };
-  const { action, reasons, next } = decideWithoutBackup(deletion, taken);
+  const failure = typeof taken === 'string' ? unsaved : taken;
+  if (failure === undefined) return { left, ...(typeof taken === 'string' && { backup: taken }) };
+  const { action, reasons, next } = decideWithoutBackup(deletion, failure);
   if (action === 'refuse') throw refusal('Conflict', reasons, next);
   return { left, ...defined({ noBackup: reasons[0] }) };
 }
@@ -68,6 +75,21 @@ async function observeDeletion({ name, uid }: Target): Promise<ClusterDeletion> 
     return unknownObservation(toEvidence(error, 'observation').message, Date.now());
   });
   return { state, observation };
+}
+
+/** Returns the failure if the log of a control plane that answers could not be saved. */
+async function saveAuditLogs(state: ClusterState): Promise<BackupFailure | undefined> {
+  const { identity: cluster, desired, machines } = state;
+  if (!abilitiesOf(desired.controlPlane.infrastructure).hasShell) return undefined;
+  const retry = { ...remote.retry, maximumAttempts: 3 };
+  const { saveAuditLog } = proxyActivities<HostActivities>({ ...remote, retry, taskQueue: hostTaskQueue(servingHost(state)) });
+  try {
+    await Promise.all(joinedControlPlanes(machines).map((machine) => saveAuditLog({ cluster, machine, paths: auditLogPaths(desired) })));
+    return undefined;
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    return { message: toEvidence(error, 'audit log').message, hadSnapshot: true };
+  }
 }
 
 /** Returns the backup's ID, or why it has failed. */

@@ -1,6 +1,8 @@
 import { proxyActivities, scheduleActivity } from '@temporalio/workflow';
 import type { createClusterReleaseActivities } from '../../activities/adopt/release-activities.ts';
+import type { createAuditLogActivities } from '../../activities/backup/audit-log-activities.ts';
 import type { createBackupRequestActivities } from '../../activities/backup/backup-request-activities.ts';
+import type { createBackupReportActivities } from '../../activities/backup/report-activities.ts';
 import type { createBackupScheduleActivities } from '../../activities/backup/backup-schedule-activities.ts';
 import type { createHistoryActivities } from '../../activities/store/history-activities.ts';
 import type { createInventoryActivities } from '../../activities/hosts/inventory-activities.ts';
@@ -25,6 +27,8 @@ import type { createContinuationActivities } from '../../activities/continuation
  */
 
 type Requests = ReturnType<typeof createBackupRequestActivities> &
+  Pick<ReturnType<typeof createAuditLogActivities>, 'listAuditLogs' | 'readAuditLogPage'> &
+  ReturnType<typeof createBackupReportActivities> &
   ReturnType<typeof createBackupScheduleActivities> &
   Pick<ReturnType<typeof createClusterReleaseActivities>, 'planClusterRelease'> &
   ReturnType<typeof createContinuationActivities> &
@@ -49,6 +53,7 @@ export const { collectSupport } = proxyActivities<Requests>(once);
 export const { listBackups, describeBackup, locateBackup, listBackupKeys, exportBackupKeys, rotateBackupKey } = answering;
 export const { deleteBackup, confirmBackupKeyExport } = proxyActivities<Requests>(quick);
 export const { checkBackup } = reading;
+export const { listAuditLogs, readAuditLogPage } = answering;
 /** Changing a backup schedule gets a longer timeout than other requests, because it waits for the cluster workflow, which may be busy. */
 export const { changeBackupSchedule } = proxyActivities<Requests>({ ...interactive, startToCloseTimeout: '60 seconds' });
 
@@ -81,7 +86,7 @@ export async function checkSource(input: Parameters<Requests['checkSource']>[0])
 
 export const { listHosts, cordonHost, removeHost, listPools, savePools, removePool } = answering;
 export const { saveProbes, forgetPoolMachines } = answering;
-export const { checkHosts, continueAll } = surveying;
+export const { checkHosts, continueAll, reportBackups } = surveying;
 export const { listUnmanaged } = answering;
 
 /** Adds hosts in parallel. Returns one result for each, in the order of the request. */

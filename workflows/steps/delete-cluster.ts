@@ -22,7 +22,8 @@ export async function deleteCluster(input: StepInput<'DeleteCluster'>): Promise<
     const { phase } = run;
     if (mayHaveCloudBalancers(input)) await deleteLoadBalancers(input, run);
     await phase('tombstone', ({ records }) => records.markClusterDeleted(input.identity));
-    await phase('machines, network and volumes', ({ remote }) => remote.deleteInfrastructure({ cluster: input.identity }));
+    const { left } = await phase('machines, network and volumes', ({ remote }) => remote.deleteInfrastructure({ cluster: input.identity }));
+    run.warn(left);
     await phase('secrets', ({ records }) => records.deleteClusterSecrets(input.identity));
   });
 }

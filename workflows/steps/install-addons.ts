@@ -27,7 +27,9 @@ export async function applyAddons(input: StepInput<'InstallAddons'>, run: RunOf<
   }
   let [hasWorkloads, hasNetwork] = [false, false];
   for (const set of resourceSets.filter(({ afterCharts }) => !(afterCharts && input.beforeCharts))) {
-    const applied = await skippable(`ClusterResourceSet ${set.name}`, ({ quick }) => quick.applyResourceSet({ ...scope, set }));
+    const applied = await skippable(`ClusterResourceSet ${set.name}`, ({ quick }) =>
+      quick.applyResourceSet({ ...scope, set, earlierSets: input.earlierSets }),
+    );
     run.warn(applied?.warnings ?? []);
     hasWorkloads ||= applied?.hasWorkloads === true;
     hasNetwork ||= applied?.hasNetwork === true;

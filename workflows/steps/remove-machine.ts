@@ -1,5 +1,7 @@
 import { CancellationScope } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
+import { auditLogPaths } from '../../domain/backup/audit-log.ts';
 import { describeClaims, unexpectedClaims } from '../../domain/state/machine-data.ts';
 import { hashRules } from '../../domain/drain/drain-rules.ts';
 import { limitOfPhase } from '../../domain/state/deletion-policy.ts';
@@ -42,6 +44,10 @@ export async function removeMachine(input: StepInput<'RemoveMachine'>): Promise<
     if (isKept) {
       await run.phase('taint', ({ quick }) => quick.taintBreakfix(task));
       return defined({ journal });
+    }
+    if (task.machine.role === 'control-plane' && abilitiesOf(task.machine.infrastructure).hasShell) {
+      const saved = await run.skippable('audit log', ({ remote }) => remote.saveAuditLog({ ...task, paths: auditLogPaths(input.desired) }));
+      run.warn(saved?.warnings ?? []);
     }
     const { holds, toReinstall } = await run.phase('infrastructure', ({ quick }) =>
       quick.deleteMachine({ ...task, mayLose: mayLose(input), ...defined({ hostFate: input.hostFate }) }),

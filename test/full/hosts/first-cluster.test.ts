@@ -106,20 +106,24 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-test('the guide makes a highly available cluster, which brings the service, the backup key and a backup on other hosts', slowly, async () => {
-  note(await follow('Start Slipway'));
-  expect(await follow('Add the hosts')).toMatch(/^(?![^]*runs on host node[23])[^]*Slipway itself runs on host node1/);
-  const created = await follow('Create the cluster');
-  note(created);
-  expect(created.match(new RegExp(` Ready +control-plane .* ${releaseBefore}`, 'g'))).toHaveLength(3);
-  expect(created).toMatch(/service slipway-\w+ installed[^]*has backup \S+, with a copy on/);
-  const status = await succeed('npx slipway status');
-  note(status);
-  expect(status).toMatch(/backup key +yes +move 1 file/);
-  await follow('Back it up');
-  await writeFile(kubeconfig, await readInside(computer, 'cat /home/lender/lab.kubeconfig'));
-  [nodes, writer] = [await listNodes(), writeSequence(kubeconfig, { pauseMs: 200 })];
-});
+test(
+  'the guide makes a highly available cluster, which brings the service, the backup key and a backup on other hosts',
+  slowly,
+  async () => {
+    note(await follow('Start Slipway'));
+    expect(await follow('Add the hosts')).toMatch(/^(?![^]*runs on host node[23])[^]*Slipway itself runs on host node1/);
+    const created = await follow('Create the cluster');
+    note(created);
+    expect(created.match(new RegExp(` Ready +control-plane .* ${releaseBefore}`, 'g'))).toHaveLength(3);
+    expect(created).toMatch(/service slipway-\w+ installed[^]*has backup \S+, with a copy on/);
+    const status = await succeed('npx slipway status');
+    note(status);
+    expect(status).toMatch(/backup key +yes +move 1 file/);
+    await follow('Back it up');
+    await writeFile(kubeconfig, await readInside(computer, 'cat /home/lender/lab.kubeconfig'));
+    [nodes, writer] = [await listNodes(), writeSequence(kubeconfig, { pauseMs: 200 })];
+  },
+);
 
 /** Returns the hosts in the order in which a file was written on them. */
 async function sortByTime(path: string): Promise<readonly string[]> {

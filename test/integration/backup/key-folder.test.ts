@@ -7,8 +7,8 @@ import { keyFolder, listWaitingKeyFiles, prepareKeyFile } from '../../../cli/bac
 import { isTemporary, localHome } from '../../../client/local/home.ts';
 import { scratchOfTest } from '../../scratch.ts';
 
-test('Git ignores a key that is handed over inside a repository, and the key is listed until its owner moves it', async () => {
-  const folder = await scratchOfTest('key-folder');
+test('Git ignores a key that is handed over inside a repository, and the key is listed until its owner moves it', () => {
+  const folder = scratchOfTest();
   const home = localHome({ SLIPWAY_HOME: folder });
   execFileSync('git', ['init', '--quiet'], { cwd: folder });
   const file = prepareKeyFile(home);

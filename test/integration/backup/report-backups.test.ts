@@ -32,7 +32,8 @@ async function setUp() {
   return {
     ...backups,
     report,
-    judge: async (state: ClusterState) => (await report(state)).findings.map(({ reason, isUsable }) => `${reason}${isUsable ? ', usable' : ''}`),
+    judge: async (state: ClusterState) =>
+      (await report(state)).findings.map(({ reason, isUsable }) => `${reason}${isUsable ? ', usable' : ''}`),
     backUp(minutesAgo: number, withKey = key) {
       const at = Date.now() - minutesAgo * 60_000;
       return backups.put(withKey, makeBackupId({ at, random: 'abcdef12-3456' }), at);
@@ -88,7 +89,9 @@ test('status names the cluster and the command, fails for a key that was never e
     { name: 'backups/demo', healthy: false, next: 'slipway backup create cluster/demo' },
   ]);
   await backUp(1);
-  expect(backupRows(await report(onHosts()), ['/keys/a.json'])).toMatchObject([{ healthy: true, state: expect.stringContaining('a.json') }]);
+  expect(backupRows(await report(onHosts()), ['/keys/a.json'])).toMatchObject([
+    { healthy: true, state: expect.stringContaining('a.json') },
+  ]);
   await keys.rotate();
   expect(backupRows(await report(onHosts()), [])).toMatchObject([{ name: 'backup key', healthy: false }]);
   expect(backupRows(await report(running(1, 0)), [])).toEqual([]);

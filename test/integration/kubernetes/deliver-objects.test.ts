@@ -37,6 +37,13 @@ test('a ClusterResourceSet with ApplyOnce does not change existing objects', asy
   expect(calls).toEqual(['create Namespace', 'create Service']);
 });
 
+test('ApplyOnce updates the objects that the manifest has changed, and no others', async () => {
+  const { api, calls } = apiThat({ Secret: refusal(409) });
+  const objects = objectsOf('Secret', 'Service');
+  await deliverObjects({ ...request, api, objects, strategy: 'ApplyOnce', changed: objects.slice(1) });
+  expect(calls).toEqual(['create Secret', 'apply Service']);
+});
+
 test('a failed object of a ClusterResourceSet does not prevent the others, and the error names it without its content', async () => {
   const unknown = new UnknownKindError('v1', 'Canary');
   const { api, calls } = apiThat({ Namespace: refusal(422), Installation: unknown });
