@@ -9,6 +9,36 @@ const only = (folder, allowed) => ({
 
 const packagesBut = (allowed) => ({ path: `node_modules/(?!(${allowed.join('|')})/)` });
 
+/** The folders of activities/, from below. Each may import only those before it. CONTRIBUTING.md draws the same order. */
+const activityFolders = [
+  ['seams', 'runtime'],
+  ['pki', 'temporal', 'store'],
+  ['ssh', 'haproxy', 'webhook'],
+  ['addons', 'etcd', 'kubernetes', 'kubeadm'],
+  ['docker', 'hosts', 'simulator', 'providers'],
+  ['backup', 'helm', 'watch', 'alerts'],
+  ['services'],
+  ['egress', 'provider-hosts', 'keys', 'autoscaler', 'mirror', 'support', 'fleet', 'backup-server', 'recovery', 'adopt', 'continuation'],
+  ['entry'],
+].flat();
+
+const orderOfActivities = [
+  ...activityFolders.map((folder, index) =>
+    forbid(
+      'activities-have-an-order',
+      'A folder of activities imports only those below it.',
+      { path: `^activities/${folder}/` },
+      { path: `^activities/(?!(${activityFolders.slice(0, index + 1).join('|')})/)` },
+    ),
+  ),
+  forbid(
+    'activities-have-an-order',
+    'A new folder needs its place in activityFolders.',
+    { path: `^activities/(?!(${activityFolders.join('|')})/)[^/]+/` },
+    {},
+  ),
+];
+
 // oxlint-disable-next-line import/no-default-export -- dependency-cruiser reads its configuration from it
 export default {
   forbidden: [
@@ -29,7 +59,7 @@ export default {
       'workflows-see-domain',
       'Workflows know decisions, and activities by their types.',
       { path: '^workflows/' },
-      only('workflows/', ['domain/', 'api/', 'activities/(all|[a-z-]+/[a-z-]+-activities)\\.ts']),
+      only('workflows/', ['domain/', 'api/', 'activities/(all|entry/[a-z-]+-activities)\\.ts']),
     ),
     forbid(
       'activities-see-domain',
@@ -37,6 +67,7 @@ export default {
       { path: '^activities/' },
       only('activities/', ['domain/', 'api/', 'simulator/protocol\\.ts']),
     ),
+    ...orderOfActivities,
     forbid(
       'simulator-stands-alone',
       'The simulator does not depend on the activities that call it.',

@@ -10,7 +10,7 @@ import type { StepInput } from '../domain/steps/step-input.ts';
 import { type WorkflowOf, allStepKinds, stepKinds } from '../domain/steps/step-kinds.ts';
 import type { FailureDetails } from '../workflows/details/evidence.ts';
 import { retriedSignal } from '../workflows/contracts/messages.ts';
-import { HostsOrderedError } from '../activities/provisioner/errors.ts';
+import { HostsOrderedError } from '../activities/hosts/pool-errors.ts';
 import { isFinal } from '../activities/runtime/final-error.ts';
 import type * as workflows from '../workflows/all.ts';
 

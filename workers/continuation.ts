@@ -1,10 +1,10 @@
 import type { Client } from '@temporalio/client';
 import { Runtime } from '@temporalio/worker';
-import { findAdoptable } from '../activities/adopt/adopt-activities.ts';
+import { findAdoptable } from '../activities/entry/adopt-activities.ts';
 import type { ClusterMarks } from '../activities/continuation/cluster-marks.ts';
 import { createWorkflowKeeper, type WorkflowKeeper } from '../activities/continuation/workflow-keeper.ts';
 import type { Inventory } from '../activities/hosts/inventory.ts';
-import type { Services } from '../activities/runtime/services.ts';
+import type { Services } from '../activities/services/services.ts';
 import type { Store } from '../activities/seams/store.ts';
 import { createWorkflowRuns, type RunStart } from '../activities/temporal/workflow-runs.ts';
 import type { DesiredCluster } from '../api/desired-cluster.ts';

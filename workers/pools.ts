@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { WorkflowClient } from '@temporalio/client';
-import type { Pools } from '../activities/provisioner/pools.ts';
+import type { Pools } from '../activities/hosts/pools.ts';
 import { cancelCallsOn } from '../activities/temporal/cancel-calls.ts';
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
 

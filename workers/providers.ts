@@ -7,7 +7,7 @@ import { createEtcdctlMembers } from '../activities/etcd/etcdctl-members.ts';
 import { createEtcdctlSnapshots } from '../activities/etcd/etcdctl-snapshots.ts';
 import { createKubeadmBootstrapper } from '../activities/kubeadm/bootstrapper.ts';
 import type { createApiClients } from '../activities/kubernetes/api-client.ts';
-import { isServingOnHosts } from '../activities/kubernetes/is-serving.ts';
+import { isServingOnHosts } from '../activities/hosts/is-serving-on-hosts.ts';
 import { createNodeMaintenance } from '../activities/kubernetes/node-maintenance.ts';
 import { createWorkloadCluster } from '../activities/kubernetes/workload-cluster.ts';
 import { createHostInfrastructure } from '../activities/hosts/infrastructure.ts';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { AdmissionRefusedError } from '../activities/requests/request-errors.ts';
+import { AdmissionRefusedError } from '../activities/runtime/request-errors.ts';
 import { toolPath } from '../config/tool-paths.mjs';
 
 const program = fileURLToPath(new URL('../setup/main.mjs', import.meta.url));

@@ -10,9 +10,10 @@ import { askFirstServing } from '../etcd/ask-serving.ts';
 import { placeOn } from '../hosts/addresses.ts';
 import type { HostDeps } from '../hosts/inventory.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
-import { claimHost, readNodeName, setAside } from '../recovery/restore-hosts.ts';
-import { AdmissionRefusedError } from '../requests/request-errors.ts';
-import type { Services } from '../runtime/services.ts';
+import { claimHost, setAside } from '../recovery/restore-hosts.ts';
+import { readNodeName } from '../hosts/read-node-name.ts';
+import { AdmissionRefusedError } from '../runtime/request-errors.ts';
+import type { Services } from '../services/services.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 
 type Deps = Services & HostDeps;

@@ -3,8 +3,8 @@ import type { KeyAges } from '../../domain/adopt/moved-on.ts';
 import { findNewest } from '../../domain/backup/newest-backup.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { readBackup } from '../backup/read-backup.ts';
-import { AdmissionRefusedError } from '../requests/request-errors.ts';
-import type { Services } from '../runtime/services.ts';
+import { AdmissionRefusedError } from '../runtime/request-errors.ts';
+import type { Services } from '../services/services.ts';
 
 export async function readKeyAges(secrets: Services['secrets'], uid: string): Promise<KeyAges> {
   const seeds = Object.keys(await secrets.listSecretsKeys(uid)).map((name) => Number(/^seed-(\d+)$/.exec(name)?.[1] ?? 0));

@@ -8,7 +8,7 @@ import { type EtcdTools, startEtcd } from '../backup/throwaway-etcd.ts';
 import type { ListedBackup } from '../../domain/backup/backup-view.ts';
 import { NotSimulatedError } from '../simulator/errors.ts';
 import type { ReadBackup } from '../backup/read-backup.ts';
-import type { Services } from '../runtime/services.ts';
+import type { Services } from '../services/services.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { simulatedEtcdVersion } from '../simulator/etcd-snapshots.ts';
 import { startApiServer } from './start-api-server.ts';

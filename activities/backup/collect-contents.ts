@@ -6,7 +6,7 @@ import { clusterEndpoint } from '../../domain/network/reach.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { userSettingsOf } from '../../domain/state/standing.ts';
 import { oldestVersion } from '../../domain/version/oldest-version.ts';
-import { ClusterNotFoundError } from '../requests/request-errors.ts';
+import { ClusterNotFoundError } from '../runtime/request-errors.ts';
 import type { TakenSnapshot } from '../seams/etcd-snapshots.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';

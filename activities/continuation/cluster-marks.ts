@@ -5,7 +5,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { readKeyAges } from '../adopt/require-keys.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { raceAbort } from '../runtime/race-abort.ts';
-import type { Services } from '../runtime/services.ts';
+import type { Services } from '../services/services.ts';
 import { withinTime } from '../runtime/within-time.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import { parseJson } from '../store/store-json.ts';

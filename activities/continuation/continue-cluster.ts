@@ -6,7 +6,7 @@ import { endOf, type ClusterState } from '../../domain/state/cluster-state.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { automatic } from '../../domain/state/operation.ts';
 import { runningSteps } from '../../domain/state/plan-parts.ts';
-import type { Services } from '../runtime/services.ts';
+import type { Services } from '../services/services.ts';
 import { recordOf, stateOf, type ClusterRecord } from '../store/cluster-record.ts';
 import { ifDamaged } from '../store/errors.ts';
 import type { WorkflowRuns } from '../temporal/workflow-runs.ts';

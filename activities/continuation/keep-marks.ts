@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { decideMovedOn, progressOf, type Shown } from '../../domain/adopt/moved-on.ts';
 import { isInitialized, type ClusterState } from '../../domain/state/cluster-state.ts';
 import { ClusterCache } from '../runtime/cluster-cache.ts';
-import type { Services } from '../runtime/services.ts';
+import type { Services } from '../services/services.ts';
 import { stateOf } from '../store/cluster-record.ts';
 import type { ClusterMarks } from './cluster-marks.ts';
 

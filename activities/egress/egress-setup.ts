@@ -4,7 +4,7 @@ import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { renderForRuntime, renderForSystem } from '../../domain/hosts/render-egress.ts';
 import { canonicalHash } from '../../domain/rollout/canonical-hash.ts';
 import type { EgressSetup } from '../seams/bootstrapper.ts';
-import type { Services } from '../runtime/services.ts';
+import type { Services } from '../services/services.ts';
 
 /**
  * Returns the files of a ClusterEgress, with its secrets in them.

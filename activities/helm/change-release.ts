@@ -15,7 +15,7 @@ import {
 } from '../../domain/helm/decide-helm.ts';
 import { listDropped } from '../../domain/helm/release-data.ts';
 import { reportProgress } from '../runtime/progress.ts';
-import type { Services } from '../runtime/services.ts';
+import type { HelmDeps } from './helm-deps.ts';
 import { applyDefinitions } from './definitions.ts';
 import { adoptKept, endProtection, protectData, protectFromUninstall, type ReleaseInCluster } from './keep-data.ts';
 import { readManifest } from './read-manifest.ts';
@@ -31,7 +31,7 @@ export class HelmGaveUpError extends FinalError {
 }
 
 /** What is needed to change a release. `run` starts helm in a folder that has the cluster's `kubeconfig`. */
-export type HelmOnCluster = ReleaseInCluster & Pick<Services, 'withHelm' | 'workload'> & Pick<HelmFolder, 'run'>;
+export type HelmOnCluster = ReleaseInCluster & Pick<HelmDeps, 'withHelm' | 'workload'> & Pick<HelmFolder, 'run'>;
 
 /** Names of the files that `upgradeRelease` needs in helm's folder. */
 export const [chartFile, valuesFile] = ['chart.tgz', 'values.yaml'] as const;

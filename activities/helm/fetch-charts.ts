@@ -9,18 +9,18 @@ import { isMap } from '../../api/read/manifest-document.ts';
 import { proxyVariables } from '../../domain/hosts/system/proxy.ts';
 import { describeUnsupported, findRelease, releaseHash } from '../../domain/helm/plan-releases.ts';
 import { trialAssigned } from '../../domain/helm/template-data.ts';
-import { revealSecret } from '../requests/reveal-secret.ts';
+import { revealSecret } from '../store/reveal-secret.ts';
 import { ClusterCache } from '../runtime/cluster-cache.ts';
 import { cancellationSignal, currentWorkflow, reportProgress } from '../runtime/progress.ts';
-import { AdmissionRefusedError } from '../requests/request-errors.ts';
-import type { Services } from '../runtime/services.ts';
+import { AdmissionRefusedError } from '../runtime/request-errors.ts';
+import type { HelmDeps } from './helm-deps.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
 import { inMebibytes, pullChart, type PulledChart } from './pull-chart.ts';
 import { renderTemplate } from './render-templates.ts';
 import { renderValues } from './render-values.ts';
 import { HelmFailedError } from './run-helm.ts';
 
-type Deps = Pick<Services, 'withHelm' | 'records' | 'secrets' | 'box'>;
+type Deps = Pick<HelmDeps, 'withHelm' | 'records' | 'secrets' | 'box'>;
 type Chart = Omit<FetchedChart, 'unsupported' | 'valuesFingerprint'>;
 
 type Purpose = {

@@ -3,7 +3,7 @@ import type { DeliveredObject } from '../../api/delivered-objects.ts';
 import { describeLeft, isAlwaysKept, isGivenUp, listDropped, nameObject } from '../../domain/helm/release-data.ts';
 import type { InstalledRelease } from '../../domain/state/installed-release.ts';
 import { list, type Reading } from '../kubernetes/read-data.ts';
-import type { Services } from '../runtime/services.ts';
+import type { HelmDeps } from './helm-deps.ts';
 import type { Changed, Upgraded } from './change-release.ts';
 import { applyDefinitions } from './definitions.ts';
 import { examineObjects } from './find-data.ts';
@@ -13,7 +13,7 @@ import { HelmFailedError } from './run-helm.ts';
 
 /** A simulated cluster has no API for helm. It gets the objects that helm renders, and a record of their names in place of revisions. */
 
-type Target = Omit<ReleaseInCluster, 'clients'> & Pick<Services, 'withHelm' | 'workload'>;
+type Target = Omit<ReleaseInCluster, 'clients'> & Pick<HelmDeps, 'withHelm' | 'workload'>;
 
 const recordKind = { apiVersion: 'simulator/v1', kind: 'HelmRelease' };
 const recordOf = ({ releaseName: name, namespace }: InstalledRelease) => ({ ...recordKind, metadata: { name, namespace } });

@@ -15,7 +15,7 @@ import { HostNotClaimedError, NoHostError, PlannedHostError } from './errors.ts'
 import type { Inventory } from './inventory.ts';
 import { findOrderedEndpoint, orderLoadBalancer } from './order-load-balancer.ts';
 import { countRoom, withSpec, orderedPlace } from '../../domain/hosts/order.ts';
-import { requireHosts } from '../provisioner/order-hosts.ts';
+import { requireHosts } from './order-hosts.ts';
 import { runsSlipway } from './own-host.ts';
 
 /** Claims hosts of the inventory, so that no two clusters share a host. IP addresses need no claims, because each host already has one. */

@@ -4,7 +4,7 @@ import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { HostNotClaimedError } from './errors.ts';
 import { type Inventory, type HostDeps } from './inventory.ts';
-import { createSshKey, type SshKey } from '../store/ssh-keys.ts';
+import { createSshKey, type SshKey } from '../pki/ssh-keys.ts';
 import { hostTarget } from './host-target.ts';
 import { type CommandRunner, type SshTarget } from '../seams/command-runner.ts';
 import { lendKeyScript } from '../../domain/hosts/machine-scripts.ts';

@@ -8,7 +8,7 @@ import type { Inventory } from './inventory.ts';
 import { createHostLoadBalancer } from './load-balancer.ts';
 import { createHostMachines, type FindAuthorities } from './machines.ts';
 import type { HostSoftware } from './software.ts';
-import { untilCleanedUp } from '../provisioner/order-hosts.ts';
+import { untilCleanedUp } from './order-hosts.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import { createVirtualAddress } from './virtual-address.ts';
 import { describeLeft } from '../../domain/hosts/describe-left.ts';

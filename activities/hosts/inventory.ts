@@ -16,9 +16,9 @@ import { ifDamaged, StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
 import { encodeJson, parseJson, readEach, unknownFormat, type Damaged } from '../store/store-json.ts';
 import { HostInUseError, HostNotClaimedError, HostNotFoundError } from './errors.ts';
-import { createStoredProbes, type StoredProbes } from '../probes/stored-probes.ts';
-import { createPools, type Pools } from '../provisioner/pools.ts';
-import { createSshKey, type SshKey } from '../store/ssh-keys.ts';
+import { createStoredProbes, type StoredProbes } from './stored-probes.ts';
+import { createPools, type Pools } from './pools.ts';
+import { createSshKey, type SshKey } from '../pki/ssh-keys.ts';
 
 /** The user of a host: a cluster's Machine, or the cluster's load balancer if `machine` is undefined. Only it can release the host. */
 export type Claimant = { readonly cluster: ClusterIdentity; readonly machine?: string };

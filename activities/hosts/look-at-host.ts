@@ -8,7 +8,7 @@ import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandResult, CommandRunner } from '../seams/command-runner.ts';
 import { HostKeyChangedError, SshAuthenticationError, SshError, SshJumpHostError, SshUnreachableError } from '../ssh/errors.ts';
 import { lastLines } from '../ssh/last-lines.ts';
-import { explainUnreachable } from './explain-unreachable.ts';
+import { explainUnreachable } from '../ssh/explain-unreachable.ts';
 import { hostTarget, type HostLogin } from './host-target.ts';
 
 const lookTimeoutMs = 30_000;

@@ -34,7 +34,7 @@ import { quarantineActor, quarantineFor, setQuarantine } from './quarantine.ts';
 import { restartHost, switchOn } from './restart-host.ts';
 import { answers, answerTimeoutMs, createRunOnHost, findArchitecture } from './run-on-host.ts';
 import type { HostSoftware, SoftwareFile } from './software.ts';
-import { discardHost } from '../provisioner/order-hosts.ts';
+import { discardHost } from './order-hosts.ts';
 import { lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
 import { createHostFirewall } from './firewall.ts';
 import { installRuntimeScript } from '../../domain/hosts/runtime-scripts.ts';

@@ -5,7 +5,7 @@ import type { Host } from '../../domain/hosts/host.ts';
 import { withSpec, isBalancedByCloud } from '../../domain/hosts/order.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import { requireHosts } from '../provisioner/order-hosts.ts';
+import { requireHosts } from './order-hosts.ts';
 import { claimLoadBalancer } from './claim-load-balancer.ts';
 import { NoHostError } from './errors.ts';
 import type { Inventory } from './inventory.ts';

@@ -4,7 +4,7 @@ import { fingerprintOf } from '../../domain/hosts/ssh-fingerprint.ts';
 import type { Jump } from '../ssh/connection.ts';
 import { JumpHostError } from '../ssh/errors.ts';
 import { HOST_KEY_TYPE } from '../ssh/host-key.ts';
-import { explainUnreachable } from './explain-unreachable.ts';
+import { explainUnreachable } from '../ssh/explain-unreachable.ts';
 
 /** An SSH host key: its public key line, and its fingerprint as `ssh-keygen -l` prints it. */
 export type FoundHostKey = { readonly publicLine: string; readonly fingerprint: string };

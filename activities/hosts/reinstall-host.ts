@@ -5,7 +5,7 @@ import type { Host } from '../../domain/hosts/host.ts';
 import { hasHadKey, sshFingerprint } from '../../domain/hosts/ssh-fingerprint.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { reportProgress } from '../runtime/progress.ts';
-import { runProgram } from '../provisioner/run-program.ts';
+import { runProgram } from './run-program.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { checkHosts } from './check-hosts.ts';
 import { ReinstallError } from './errors.ts';

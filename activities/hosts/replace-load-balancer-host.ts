@@ -6,8 +6,8 @@ import { decideReplacement, isSuspect, type SeenCarrier } from '../../domain/hos
 import type { Host } from '../../domain/hosts/host.ts';
 import { findSpec } from '../../domain/hosts/order.ts';
 import { apiAddress } from '../../domain/network/reach.ts';
-import { HostsOrderedError, NotProvisionedError } from '../provisioner/errors.ts';
-import { discardHost, requireHosts } from '../provisioner/order-hosts.ts';
+import { HostsOrderedError, NotProvisionedError } from './pool-errors.ts';
+import { discardHost, requireHosts } from './order-hosts.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { EndpointNeed } from '../seams/endpoint.ts';
 import { SshError, SshJumpHostError } from '../ssh/errors.ts';

@@ -9,7 +9,7 @@ import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
 import { startupProbePatches } from '../../domain/kubeadm/static-pods.ts';
 import { longestWaitSeconds } from '../../domain/kubeadm/time-limits.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
-import type { MachineTask } from '../providers/infrastructure-activities.ts';
+import type { MachineTask } from '../seams/cluster-scope.ts';
 import type { ClusterCredentials } from '../pki/cluster-credentials.ts';
 import type { ClusterPki } from '../pki/cluster-pki.ts';
 import { cancellationSignal } from '../runtime/progress.ts';

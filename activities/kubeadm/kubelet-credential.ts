@@ -1,13 +1,14 @@
 import { kubeletBootstrapPath } from '../../domain/kubeadm/paths.ts';
-import type { MachineTask } from '../providers/infrastructure-activities.ts';
+import type { MachineTask } from '../seams/cluster-scope.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
-import type { Services } from '../runtime/services.ts';
+import type { ClusterCredentials } from '../pki/cluster-credentials.ts';
+import type { Bootstrapper } from '../seams/bootstrapper.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { credentialMinutes } from './bootstrap-data.ts';
 
 /** Writes a new bootstrap kubeconfig, with which the Machine's kubelet requests its certificate from the API server at `endpoint`. */
 export async function writeKubeletCredential(
-  { bootstrapper, credentials }: Pick<Services, 'bootstrapper' | 'credentials'>,
+  { bootstrapper, credentials }: { readonly bootstrapper: Bootstrapper; readonly credentials: ClusterCredentials },
   task: MachineTask,
   endpoint: string,
 ): Promise<void> {

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MachineTask } from '../providers/infrastructure-activities.ts';
+import type { MachineTask } from '../seams/cluster-scope.ts';
 import type { NodeMetadata } from '../../domain/node/node-labels.ts';
-import type { Services } from '../runtime/services.ts';
+import type { Provider } from '../seams/provider.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { apiAccess } from './api-access.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
-import { whileWatchingKubelet } from '../watch/watch-kubelet.ts';
+import { whileWatchingKubelet } from './watch-kubelet.ts';
 import type { NodeMarks } from '../../domain/kubeadm/node-registration.ts';
 import type { WantedNode } from '../../domain/node/node-update.ts';
 
@@ -13,7 +13,7 @@ const pollMs = 250;
 /** How long a Node may be missing before its kubelet is restarted, and how often the wait for Ready checks that the Node still exists. */
 const patienceMs = 45_000;
 
-type Deps = Pick<Services, 'workload' | 'bootstrapper'>;
+type Deps = Pick<Provider, 'workload' | 'bootstrapper'>;
 /** `untilRegistered` applies `marks` only after restarting the kubelet, because postKubeadmCommands may have removed them on purpose. */
 export type NodeTask = MachineTask & NodeMetadata & { readonly marks?: NodeMarks };
 

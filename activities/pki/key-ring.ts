@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { Rotations } from '../../api/rotate-keys.ts';
 import { type ClusterKeys, type KeyRing } from '../../domain/backup/backup-manifest.ts';
 import type { KeyRotation } from '../../domain/state/key-rotation.ts';
-import { createSshKey } from '../store/ssh-keys.ts';
+import { createSshKey } from './ssh-keys.ts';
 import { createCertificateAuthority, createServiceAccountKeys } from './certificate-authority.ts';
 import { crossSign } from './client-certificate.ts';
 import type { ClusterPki } from './cluster-pki.ts';

@@ -1,9 +1,9 @@
 import { Context } from '@temporalio/activity';
 import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
-import type { Services } from '../runtime/services.ts';
-import { HostAwayError, type RunOnHost } from '../temporal/run-on-host.ts';
-import { type Router, placeOf } from '../runtime/placement.ts';
+import type { Services } from '../services/services.ts';
+import { type RunOnHost } from '../temporal/run-on-host.ts';
+import { HostAwayError, type Router, placeOf } from '../runtime/placement.ts';
 import { reworded } from '../runtime/final-error.ts';
 
 export type RouteDeps = {

@@ -1,7 +1,7 @@
 import type { RecoverySurvey } from '../../domain/recovery/decide-recovery.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { dataPatienceMs, readData } from '../kubernetes/read-data.ts';
-import type { Services } from '../runtime/services.ts';
+import type { Services } from '../services/services.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import { createObserver } from '../watch/observer.ts';
 

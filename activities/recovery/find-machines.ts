@@ -1,6 +1,6 @@
 import type { LostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { sshReach } from '../../domain/network/reach.ts';
-import type { Services } from '../runtime/services.ts';
+import type { Services } from '../services/services.ts';
 
 /** Returns the cluster's machines that exist, and reserves their addresses and ports. */
 export async function findMachines(

@@ -3,14 +3,13 @@ import type { BackupHost } from '../../domain/backup/backup-manifest.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import { withNodeAddress } from '../../domain/hosts/node-address.ts';
 import { namedCarriers, type ClusterAllocation } from '../../domain/network/cluster-network.ts';
-import { hasLostMachine, nodeNameScript } from '../../domain/recovery/restore-orders.ts';
+import { hasLostMachine } from '../../domain/recovery/restore-orders.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { HostInUseError } from '../hosts/errors.ts';
-import { hostTarget } from '../hosts/host-target.ts';
 import type { HostDeps, Inventory } from '../hosts/inventory.ts';
 import { setQuarantine } from '../hosts/quarantine.ts';
-import { SshError } from '../ssh/errors.ts';
+import { readNodeName } from '../hosts/read-node-name.ts';
 import { RecordConflictError } from '../store/errors.ts';
 
 type Request = {
@@ -22,7 +21,6 @@ type Request = {
 
 /** Differs from `quarantineActor`, whose hosts Slipway cleans by itself. */
 const actor = 'take-over';
-const timeoutMs = 15_000;
 
 /**
  * Adds a backup's hosts to the inventory, and claims the hosts of the cluster's Machines and load balancer. A host that the inventory
@@ -115,14 +113,4 @@ export async function setAsideChanged(deps: HostDeps, cluster: ClusterIdentity, 
     if (hasLostMachine(node, claim)) await setAside(deps.inventory, host.name, cluster, node);
   });
   await Promise.all(checks);
-}
-
-/** Returns the name of the Node that a host runs: empty if it runs none, undefined if the host does not answer or does not tell. */
-export async function readNodeName({ runner }: HostDeps, host: Host, signal: AbortSignal): Promise<string | undefined> {
-  try {
-    return /^node=(.*)$/m.exec((await runner.run(hostTarget(host), nodeNameScript, { signal, timeoutMs })).stdout)?.[1];
-  } catch (error) {
-    if (error instanceof SshError) return undefined;
-    throw error;
-  }
 }

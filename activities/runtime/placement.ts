@@ -1,7 +1,7 @@
+import { FinalError } from './final-error.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { HostAwayError } from '../temporal/run-on-host.ts';
 import { providerOf } from '../../api/provider-name.ts';
 
 /** An activity runs on any worker's control queue, unless its own file declares a place with one of these functions (ADR 29). */
@@ -88,4 +88,13 @@ export function isOverSsh(desired: DesiredCluster): boolean {
 
 export function ignoreAway(error: unknown): undefined {
   if (!(error instanceof HostAwayError)) throw error;
+}
+
+/** No Temporal worker on the provider host started the activity in time. */
+export class HostAwayError extends FinalError {
+  override readonly name = 'HostAwayError';
+
+  constructor(host: string) {
+    super(`provider host ${host} is away: none of its workers answers. Its clusters wait until one is started there: slipway up`);
+  }
 }

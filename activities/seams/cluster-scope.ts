@@ -1,5 +1,8 @@
+import type { Machine } from '../../domain/state/machine.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 
 /** A cluster's identity together with its network, addresses and ports. */
 export type ClusterScope = { readonly cluster: ClusterIdentity; readonly allocation: ClusterAllocation };
+
+export type MachineTask = ClusterScope & { readonly machine: Machine };

@@ -1,6 +1,6 @@
 import { flannelImage, networkPoliciesImage } from '../../api/versions.mjs';
 import { defined } from '../../api/defined.ts';
-import { AdmissionRefusedError } from '../requests/request-errors.ts';
+import { AdmissionRefusedError } from '../runtime/request-errors.ts';
 import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import type { Endpoint } from '../seams/endpoint.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';

@@ -3,7 +3,7 @@ import { Duplex } from 'node:stream';
 import type { ClientChannel } from 'ssh2';
 import type { JumpLogin } from '../../api/host-pool.ts';
 import { describeAddress, type HostAndPort } from '../../domain/network/reach.ts';
-import { explainUnreachable } from '../hosts/explain-unreachable.ts';
+import { explainUnreachable } from './explain-unreachable.ts';
 import { raceAbort } from '../runtime/race-abort.ts';
 import { withinTime } from '../runtime/within-time.ts';
 import { DEFAULT_LIMITS } from './command-runner.ts';

@@ -12,7 +12,7 @@ import type { Store } from '../seams/store.ts';
 import { ClusterNotDeletedError, RecordConflictError, SecretBoxError, SecretNotFoundError } from './errors.ts';
 import type { SecretBox } from './secret-box.ts';
 import { createSecretValues, pkiSchema, sshKeySchema, keyRingSchema } from './secret-values.ts';
-import { createSshKey, type SshHostKey, type SshKey } from './ssh-keys.ts';
+import { createSshKey, type SshHostKey, type SshKey } from '../pki/ssh-keys.ts';
 import { parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 import { readDeletedAt } from './tombstones.ts';

@@ -1,14 +1,19 @@
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
+import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { ClusterObservation } from '../../domain/state/observation.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ClusterTables, KubernetesTable } from '../kubernetes/cluster-tables.ts';
-import type { createObserveActivities } from '../watch/observe-activities.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { WorkflowHistories } from '../temporal/workflow-histories.ts';
 import type { Findings } from './findings.ts';
 
-export type Observe = ReturnType<typeof createObserveActivities>['observeCluster'];
+export type Observe = (request: {
+  cluster: { identity: ClusterIdentity; allocation: ClusterAllocation };
+  data?: boolean;
+}) => Promise<ClusterObservation>;
 
 const nothingAllocated = 'the cluster has no network or addresses yet';
 

@@ -1,5 +1,5 @@
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { ClusterNotFoundError } from '../requests/request-errors.ts';
+import { ClusterNotFoundError } from '../runtime/request-errors.ts';
 import type { ClusterLookup } from './lookups.ts';
 
 /** @throws ClusterNotFoundError if no workflow manages a cluster of this name */

@@ -2,17 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { WorkflowFailedError, type Client } from '@temporalio/client';
 import { ActivityFailure, ApplicationFailure, TimeoutFailure, TimeoutType, type SearchAttributePair } from '@temporalio/common';
 import { hasPolledLately } from '../../domain/state/serving-host.ts';
-import { FinalError } from '../runtime/final-error.ts';
+import { HostAwayError } from '../runtime/placement.ts';
 import { cancelCallsOn } from './cancel-calls.ts';
-
-/** No Temporal worker on the provider host started the activity in time. */
-export class HostAwayError extends FinalError {
-  override readonly name = 'HostAwayError';
-
-  constructor(host: string) {
-    super(`provider host ${host} is away: none of its workers answers. Its clusters wait until one is started there: slipway up`);
-  }
-}
 
 type Call = { readonly host: string; readonly activity: string; readonly input: unknown };
 

@@ -7,7 +7,7 @@ import { confirmHealth, isSameHealth } from '../../domain/health/confirm-health.
 import { findCommonCause } from '../../domain/health/common-cause.ts';
 import { judgeControlPlane } from '../../domain/health/judge-control-plane.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
-import type { Prober } from '../probes/prober.ts';
+import type { Prober } from '../hosts/prober.ts';
 import type { ControlPlaneLook } from './look-at-control-plane.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';

@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/common';
 import { expect, test } from 'vitest';
-import type { SnapshotTask } from '../../activities/backup/backup-activities.ts';
+import type { SnapshotTask } from '../../activities/entry/backup-activities.ts';
 import { createBackupSchedules } from '../../activities/temporal/backup-schedules.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import { backupScheduleId, type BackupInput } from '../../workflows/contracts/backup-contracts.ts';

@@ -10,7 +10,7 @@ import { onTestFinished } from 'vitest';
 import { z } from 'zod';
 import type { AlertTaker } from '../../activities/alerts/take-alerts.ts';
 import { createInventory, type Inventory } from '../../activities/hosts/inventory.ts';
-import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
+import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
 import { createSimulatedWorkloadCluster } from '../../activities/simulator/workload-cluster.ts';
 import { unlockStore } from '../../activities/store/unlock-store.ts';
 import type { ControlPlaneWatch } from '../../activities/watch/watch-control-planes.ts';

@@ -10,8 +10,8 @@ import {
   uuid4,
 } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import type { SnapshotTask, UploadTask } from '../../activities/backup/backup-activities.ts';
-import type { createBackupRequestActivities } from '../../activities/backup/backup-request-activities.ts';
+import type { SnapshotTask, UploadTask } from '../../activities/entry/backup-activities.ts';
+import type { createBackupRequestActivities } from '../../activities/entry/backup-request-activities.ts';
 import { isBackupId, makeBackupId } from '../../domain/backup/backup-id.ts';
 import type { BackupSource } from '../../domain/backup/backup-source.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';

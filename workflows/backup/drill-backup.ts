@@ -1,7 +1,7 @@
 import { isCancellation, ParentClosePolicy, proxyActivities, startChild } from '@temporalio/workflow';
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
-import type { createDrillActivities } from '../../activities/backup-server/drill-activities.ts';
-import type { createBackupRequestActivities } from '../../activities/backup/backup-request-activities.ts';
+import type { createDrillActivities } from '../../activities/entry/drill-activities.ts';
+import type { createBackupRequestActivities } from '../../activities/entry/backup-request-activities.ts';
 import { quick, remote, transfer } from '../contracts/activity-options.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { type Drill, judgeDrill } from '../../domain/backup/drill.ts';

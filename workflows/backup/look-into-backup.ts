@@ -1,5 +1,5 @@
 import { CancellationScope, isCancellation, proxyActivities, setHandler, sleep, workflowInfo } from '@temporalio/workflow';
-import type { createLookActivities } from '../../activities/backup-server/look-activities.ts';
+import type { createLookActivities } from '../../activities/entry/look-activities.ts';
 import type { BackupLookRequest } from '../../domain/backup/look.ts';
 import type { ReadReport } from '../../domain/backup/objects/api-resource.ts';
 import { closeSignal, pageQuery, pageSignal } from '../contracts/messages.ts';

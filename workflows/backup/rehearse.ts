@@ -1,7 +1,7 @@
 import { CancellationScope, log, proxyActivities } from '@temporalio/workflow';
-import type { createRehearsalActivities } from '../../activities/backup-server/rehearsal-activities.ts';
-import type { createBackupRequestActivities } from '../../activities/backup/backup-request-activities.ts';
-import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
+import type { createRehearsalActivities } from '../../activities/entry/rehearsal-activities.ts';
+import type { createBackupRequestActivities } from '../../activities/entry/backup-request-activities.ts';
+import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
 import { quick, transfer } from '../contracts/activity-options.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { type Rehearsal, versionToRehearse } from '../../domain/rollout/rehearsal.ts';

@@ -1,7 +1,7 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createAdoptActivities } from '../../activities/adopt/adopt-activities.ts';
-import type { createContinuationActivities } from '../../activities/continuation/continuation-activities.ts';
-import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
+import type { createAdoptActivities } from '../../activities/entry/adopt-activities.ts';
+import type { createContinuationActivities } from '../../activities/entry/continuation-activities.ts';
+import type { createCommandActivities } from '../../activities/entry/command-activities.ts';
 import { quick, transfer } from '../contracts/activity-options.ts';
 import type { AdoptInput, AdoptResult } from '../contracts/request-contracts.ts';
 

@@ -1,8 +1,8 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createRecoveryRequestActivities } from '../../activities/recovery/recovery-request-activities.ts';
-import type { createSeedActivities } from '../../activities/recovery/seed-activities.ts';
+import type { createRecoveryRequestActivities } from '../../activities/entry/recovery-request-activities.ts';
+import type { createSeedActivities } from '../../activities/entry/seed-activities.ts';
 import { stateOfRunningCluster } from '../../domain/adopt/adopt-running.ts';
-import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
+import type { createCommandActivities } from '../../activities/entry/command-activities.ts';
 import { quick, transfer } from '../contracts/activity-options.ts';
 import type { AdoptInput } from '../contracts/request-contracts.ts';
 import { startCluster } from './start-cluster.ts';

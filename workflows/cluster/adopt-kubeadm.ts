@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createAdoptKubeadmActivities } from '../../activities/adopt/adopt-kubeadm-activities.ts';
+import type { createAdoptKubeadmActivities } from '../../activities/entry/adopt-kubeadm-activities.ts';
 import { making, quick } from '../contracts/activity-options.ts';
 import type { AdoptKubeadmInput, AdoptKubeadmResult } from '../contracts/request-contracts.ts';
 import { adoptCluster } from './adopt-cluster.ts';

@@ -1,5 +1,5 @@
 import { isCancellation, log, proxyActivities } from '@temporalio/workflow';
-import type { createRecordActivities } from '../../activities/store/record-activities.ts';
+import type { createRecordActivities } from '../../activities/entry/record-activities.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { forgetJournaled, journalOf, requestEntries, type JournalEntry } from '../../domain/journal/journal.ts';
 import { mustBeRecorded } from '../../domain/journal/must-be-recorded.ts';

@@ -9,7 +9,7 @@ import {
   setHandler,
   workflowInfo,
 } from '@temporalio/workflow';
-import type { createBackupScheduleActivities } from '../../activities/backup/backup-schedule-activities.ts';
+import type { createBackupScheduleActivities } from '../../activities/entry/backup-schedule-activities.ts';
 import { isBackupExpected, wantedSchedule } from '../../domain/backup/wanted-schedule.ts';
 import { autoscale } from '../../domain/commands/autoscale.ts';
 import { maintenanceRetries } from '../../domain/commands/maintain.ts';

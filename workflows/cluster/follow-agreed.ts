@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
+import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
 import { blockOperation, withOperation } from '../../domain/state/update-state.ts';
 import { currentOperation, isInitialized } from '../../domain/state/cluster-state.ts';
 import type { PlanFacts } from '../../domain/holds/facts.ts';

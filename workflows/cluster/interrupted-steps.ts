@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createRecordActivities } from '../../activities/store/record-activities.ts';
+import type { createRecordActivities } from '../../activities/entry/record-activities.ts';
 import type { Step, StepOutcome } from '../../domain/state/step.ts';
 import { chore } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';

@@ -1,6 +1,6 @@
 import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
 import { getExternalWorkflowHandle, proxyActivities, workflowInfo } from '@temporalio/workflow';
-import type { createPatchScheduleActivities } from '../../activities/patch/patch-schedule-activities.ts';
+import type { createPatchScheduleActivities } from '../../activities/entry/patch-schedule-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { hasSameTimes, type PatchTimes, type ScheduledPatch } from '../../domain/state/schedules.ts';
 import { chore } from '../contracts/activity-options.ts';

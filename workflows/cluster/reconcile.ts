@@ -25,14 +25,14 @@ import { cancelSteps } from './interrupted-steps.ts';
 import { type SkipSignaller, startSteps } from './start-steps.ts';
 import { sendNewNotices } from './tell-people.ts';
 import type { Failures } from './failures.ts';
-import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
+import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
 import { recordEtcdVersions } from '../../domain/rollout/etcd-versions.ts';
 import { recordUpgradeWays } from '../../domain/rollout/upgrade-way.ts';
 import { chore } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
 import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { hasBegunAction, recordWatched } from '../../domain/remediation/unwatched.ts';
-import type { createUptimeActivities } from '../../activities/watch/uptime-activities.ts';
+import type { createUptimeActivities } from '../../activities/entry/uptime-activities.ts';
 import { ActivityFailure, proxyActivities } from '@temporalio/workflow';
 
 const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...chore, summary: 'observe the cluster' });

@@ -1,6 +1,6 @@
 import { proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import type { createSeedActivities } from '../../activities/recovery/seed-activities.ts';
+import type { createSeedActivities } from '../../activities/entry/seed-activities.ts';
 import { backupSourceOf } from '../../domain/backup/backup-source.ts';
 import { refuseLosses } from '../../domain/commands/recover.ts';
 import { unreadVolumes } from '../../domain/state/machine-data.ts';

@@ -1,7 +1,7 @@
 import { CancellationScope, isCancellation, proxyActivities } from '@temporalio/workflow';
 import type { HostActivities } from '../../activities/all.ts';
-import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
-import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
+import type { createCommandActivities } from '../../activities/entry/command-activities.ts';
+import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
 import { backupSourceOf } from '../../domain/backup/backup-source.ts';

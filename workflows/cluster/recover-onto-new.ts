@@ -1,6 +1,6 @@
 import { CancellationScope, proxyActivities, uuid4 } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import type { createRecoverOntoActivities } from '../../activities/recovery/recover-onto-activities.ts';
+import type { createRecoverOntoActivities } from '../../activities/entry/recover-onto-activities.ts';
 import type { DesiredEndpoint } from '../../api/desired-cluster.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';

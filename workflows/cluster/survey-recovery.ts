@@ -1,6 +1,6 @@
 import { isCancellation, proxyActivities } from '@temporalio/workflow';
-import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
-import type { createSurveyActivities } from '../../activities/recovery/survey-activities.ts';
+import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
+import type { createSurveyActivities } from '../../activities/entry/survey-activities.ts';
 import { defined } from '../../api/defined.ts';
 import type { RecoveryOutlook } from '../../domain/backup/backup-health.ts';
 import { quorumOf } from '../../domain/quorum/membership.ts';

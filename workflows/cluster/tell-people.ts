@@ -8,7 +8,7 @@ import {
   startChild,
 } from '@temporalio/workflow';
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
-import type { createNoticeActivities } from '../../activities/webhook/notice-activities.ts';
+import type { createNoticeActivities } from '../../activities/entry/notice-activities.ts';
 import { currentNotices, decideNotices, recordNotices } from '../../domain/notices/decide-notices.ts';
 import type { DeliveryReport, Notice, NoticeKind } from '../../domain/state/notice.ts';
 import { webhook } from '../contracts/activity-options.ts';

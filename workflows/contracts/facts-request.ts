@@ -1,4 +1,4 @@
-import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
+import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';

@@ -1,5 +1,5 @@
 import type { JumpAccess } from '../../api/host-pool.ts';
-import type { InstallationDescription as Described } from '../../activities/requests/request-activities.ts';
+import type { InstallationDescription as Described } from '../../activities/entry/request-activities.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { SshReach } from '../../domain/network/reach.ts';

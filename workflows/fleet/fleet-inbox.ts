@@ -1,5 +1,5 @@
 import { condition, proxyActivities, setHandler } from '@temporalio/workflow';
-import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
+import type { createFleetActivities } from '../../activities/entry/fleet-activities.ts';
 import { fleetCommands, type FleetCommand, type FleetRequests } from '../../domain/fleet/fleet-commands.ts';
 import type { FleetState } from '../../domain/fleet/fleet-state.ts';
 import { viewFleet } from '../../domain/fleet/view-fleet.ts';

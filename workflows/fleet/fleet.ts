@@ -14,8 +14,8 @@ import {
   workflowInfo,
 } from '@temporalio/workflow';
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
-import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
-import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
+import type { createFleetActivities } from '../../activities/entry/fleet-activities.ts';
+import type { createCommandActivities } from '../../activities/entry/command-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { decideFleet, type FleetStep } from '../../domain/fleet/decide-fleet.ts';
 import { currentWave, toBeSaved, type Member } from '../../domain/fleet/fleet-state.ts';

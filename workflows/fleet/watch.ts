@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
+import type { createFleetActivities } from '../../activities/entry/fleet-activities.ts';
 import { defined } from '../../api/defined.ts';
 import type { FleetStep } from '../../domain/fleet/decide-fleet.ts';
 import { type FleetState, earlierMembers } from '../../domain/fleet/fleet-state.ts';

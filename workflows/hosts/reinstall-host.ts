@@ -1,6 +1,6 @@
 import { CancellationScope, ParentClosePolicy, proxyActivities, startChild } from '@temporalio/workflow';
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
-import type { createInventoryActivities } from '../../activities/hosts/inventory-activities.ts';
+import type { createInventoryActivities } from '../../activities/entry/inventory-activities.ts';
 import { quick, transfer } from '../contracts/activity-options.ts';
 import { toEvidence } from '../details/evidence.ts';
 

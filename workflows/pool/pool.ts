@@ -9,7 +9,7 @@ import {
   sleep,
   workflowInfo,
 } from '@temporalio/workflow';
-import type { createProvisionerActivities } from '../../activities/provisioner/provisioner-activities.ts';
+import type { createProvisionerActivities } from '../../activities/entry/provisioner-activities.ts';
 import type { NamedTask } from '../../domain/hosts/named-task.ts';
 import { provisioning, watching } from '../contracts/activity-options.ts';
 import { paragraphs, plain, summaryLine } from '../details/markdown.ts';

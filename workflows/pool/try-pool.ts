@@ -1,5 +1,5 @@
 import { CancellationScope, proxyActivities, uuid4 } from '@temporalio/workflow';
-import type { createTrialActivities, TrialStep } from '../../activities/provisioner/trial-activities.ts';
+import type { createTrialActivities, TrialStep } from '../../activities/entry/trial-activities.ts';
 import { provisioning } from '../contracts/activity-options.ts';
 
 type Activities = ReturnType<typeof createTrialActivities>;

@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
+import type { createCommandActivities } from '../../activities/entry/command-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { describeReleaseData, describeReleaseWarnings } from '../../domain/helm/release-preview.ts';

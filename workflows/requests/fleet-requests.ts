@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
+import type { createFleetActivities } from '../../activities/entry/fleet-activities.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { type MemberPlan, listNamedHosts, type Comparison } from '../../domain/fleet/fleet-plan.ts';

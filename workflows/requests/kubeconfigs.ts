@@ -1,5 +1,5 @@
 import { ActivityFailure, isCancellation, proxyActivities, uuid4 } from '@temporalio/workflow';
-import type { createKubeconfigActivities } from '../../activities/pki/kubeconfig-activities.ts';
+import type { createKubeconfigActivities } from '../../activities/entry/kubeconfig-activities.ts';
 import { interactive } from '../contracts/activity-options.ts';
 
 type Activities = ReturnType<typeof createKubeconfigActivities>;

@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createPreviewActivities } from '../../activities/helm/preview-activities.ts';
+import type { createPreviewActivities } from '../../activities/entry/preview-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { releaseKey } from '../../api/helm-release.ts';

@@ -1,5 +1,5 @@
 import { ApplicationFailure, condition, proxyActivities, proxySinks, setHandler } from '@temporalio/workflow';
-import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
+import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
 import { addonsOf } from '../../domain/status/addons.ts';
 import { sshReach } from '../../domain/network/reach.ts';
 import { interactive } from '../contracts/activity-options.ts';

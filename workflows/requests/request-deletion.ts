@@ -1,8 +1,8 @@
 import { ActivityFailure, isCancellation, proxyActivities } from '@temporalio/workflow';
 import type { HostActivities } from '../../activities/all.ts';
-import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
-import type { createObserveActivities } from '../../activities/watch/observe-activities.ts';
-import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
+import type { createCommandActivities } from '../../activities/entry/command-activities.ts';
+import type { createObserveActivities } from '../../activities/entry/observe-activities.ts';
+import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { auditLogPaths } from '../../domain/backup/audit-log.ts';

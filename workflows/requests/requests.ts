@@ -1,17 +1,17 @@
 import { proxyActivities, scheduleActivity } from '@temporalio/workflow';
-import type { createClusterReleaseActivities } from '../../activities/adopt/release-activities.ts';
-import type { createAuditLogActivities } from '../../activities/backup/audit-log-activities.ts';
-import type { createBackupRequestActivities } from '../../activities/backup/backup-request-activities.ts';
-import type { createBackupReportActivities } from '../../activities/backup/report-activities.ts';
-import type { createBackupScheduleActivities } from '../../activities/backup/backup-schedule-activities.ts';
-import type { createHistoryActivities } from '../../activities/store/history-activities.ts';
-import type { createInventoryActivities } from '../../activities/hosts/inventory-activities.ts';
-import type { createObserveActivities } from '../../activities/watch/observe-activities.ts';
-import type { createPatchScheduleActivities } from '../../activities/patch/patch-schedule-activities.ts';
-import type { createRecoverOntoActivities } from '../../activities/recovery/recover-onto-activities.ts';
-import type { createRecoveryRequestActivities } from '../../activities/recovery/recovery-request-activities.ts';
-import type { createRequestActivities } from '../../activities/requests/request-activities.ts';
-import type { createSupportActivities } from '../../activities/support/support-activities.ts';
+import type { createClusterReleaseActivities } from '../../activities/entry/release-activities.ts';
+import type { createAuditLogActivities } from '../../activities/entry/audit-log-activities.ts';
+import type { createBackupRequestActivities } from '../../activities/entry/backup-request-activities.ts';
+import type { createBackupReportActivities } from '../../activities/entry/backup-report-activities.ts';
+import type { createBackupScheduleActivities } from '../../activities/entry/backup-schedule-activities.ts';
+import type { createHistoryActivities } from '../../activities/entry/history-activities.ts';
+import type { createInventoryActivities } from '../../activities/entry/inventory-activities.ts';
+import type { createObserveActivities } from '../../activities/entry/observe-activities.ts';
+import type { createPatchScheduleActivities } from '../../activities/entry/patch-schedule-activities.ts';
+import type { createRecoverOntoActivities } from '../../activities/entry/recover-onto-activities.ts';
+import type { createRecoveryRequestActivities } from '../../activities/entry/recovery-request-activities.ts';
+import type { createRequestActivities } from '../../activities/entry/request-activities.ts';
+import type { createSupportActivities } from '../../activities/entry/support-activities.ts';
 import type { BackupFacts, RecoveryOutlook } from '../../domain/backup/backup-health.ts';
 import type { VerifiedBackup } from '../../domain/backup/backup-view.ts';
 import { judgeRecovery } from '../cluster/survey-recovery.ts';
@@ -19,7 +19,7 @@ import { admission, interactive, once, quick, survey, transfer, transferOnce } f
 import { hostTaskQueue, waitingTaskQueue } from '../contracts/contracts.ts';
 import { onHost } from '../contracts/host-activities.ts';
 import type { HostActivities } from '../../activities/all.ts';
-import type { createContinuationActivities } from '../../activities/continuation/continuation-activities.ts';
+import type { createContinuationActivities } from '../../activities/entry/continuation-activities.ts';
 
 /**
  * Short workflows through which the CLI reads or requests something, because it can talk only to Temporal. Most wrap a single activity and

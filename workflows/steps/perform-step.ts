@@ -21,8 +21,8 @@ import { summaryLine } from '../details/markdown.ts';
 import { toEvidence } from '../details/evidence.ts';
 import { findMachine, retryTransientFailures } from './retry-transient-failures.ts';
 import { SkippedPhases } from './skipped-phases.ts';
-import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
-import type { createRecordActivities } from '../../activities/store/record-activities.ts';
+import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
+import type { createRecordActivities } from '../../activities/entry/record-activities.ts';
 import { interruptionTypes, notRetrying, persistent, quick } from '../contracts/activity-options.ts';
 import { onHost, type ActivityName } from '../contracts/host-activities.ts';
 

@@ -18,7 +18,7 @@ import type { ApiServerLocation } from '../../../activities/seams/workload-clust
 import { sshTarget } from '../../../activities/ssh/ssh-target.ts';
 import { directoryAddress } from '../../../api/store-address.ts';
 import type { Restore } from '../../../domain/kubeadm/restore-data.ts';
-import { createUpgradeActivities } from '../../../activities/kubeadm/upgrade-activities.ts';
+import { createUpgradeActivities } from '../../../activities/entry/upgrade-activities.ts';
 import { defined } from '../../../api/defined.ts';
 import type { DesiredCluster, DesiredEndpoint } from '../../../api/desired-cluster.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';

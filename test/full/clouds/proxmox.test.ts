@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test, type TestContext } from 'vitest';
 import { readHostKey } from '../../../activities/hosts/read-host-key.ts';
 import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
-import { createSshKey } from '../../../activities/store/ssh-keys.ts';
+import { createSshKey } from '../../../activities/pki/ssh-keys.ts';
 import { renderUserData } from '../../../domain/hosts/first-contact.ts';
 import { findFreePorts } from '../../e2e/harness/free-ports.ts';
 import { until } from '../../e2e/harness/until.ts';

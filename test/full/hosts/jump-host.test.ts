@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
-import { createSshKey } from '../../../activities/store/ssh-keys.ts';
+import { createSshKey } from '../../../activities/pki/ssh-keys.ts';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { chartProxy, startChartRepository } from '../../chart-repository.ts';
 import { collectSources } from '../../e2e/harness/collect-sources.ts';

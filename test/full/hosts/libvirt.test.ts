@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readHostKey } from '../../../activities/hosts/read-host-key.ts';
 import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
-import { createSshKey } from '../../../activities/store/ssh-keys.ts';
+import { createSshKey } from '../../../activities/pki/ssh-keys.ts';
 import { renderUserData } from '../../../domain/hosts/first-contact.ts';
 import { until } from '../../e2e/harness/until.ts';
 import { scratchOfFile } from '../../scratch.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { readHostKey } from '../../../activities/hosts/read-host-key.ts';
-import { createSshKey } from '../../../activities/store/ssh-keys.ts';
+import { createSshKey } from '../../../activities/pki/ssh-keys.ts';
 import { renderUserData } from '../../../domain/hosts/first-contact.ts';
 import { until } from '../../e2e/harness/until.ts';
 import { askProvisioner } from '../ask-provisioner.ts';

@@ -5,7 +5,7 @@ import type Docker from 'dockerode';
 import { versions } from '../../../api/versions.mjs';
 import { machineRights, kernelModulesMount } from '../../../activities/docker/container-spec.ts';
 import { createEngineLimits } from '../../../activities/docker/engine-limits.ts';
-import { createSshKey, type SshKey } from '../../../activities/store/ssh-keys.ts';
+import { createSshKey, type SshKey } from '../../../activities/pki/ssh-keys.ts';
 import { readHostKey } from '../../../activities/hosts/read-host-key.ts';
 import { docker } from '../../e2e/harness/docker.ts';
 import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';

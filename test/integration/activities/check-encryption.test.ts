@@ -1,6 +1,6 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { expect, test } from 'vitest';
-import { createEncryptionCheck } from '../../../activities/secrets-key/check-encryption.ts';
+import { createEncryptionCheck } from '../../../activities/keys/check-encryption.ts';
 import { aescbc, encryptionFile, identity, withOwnEncryption } from '../../encryption-fixture.ts';
 import { acceptedCluster, allocation, desired, machinesIn } from '../../unit/domain/support/clusters.ts';
 

@@ -1,7 +1,7 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { expect, test } from 'vitest';
 import { createKubeadmBootstrapper } from '../../../activities/kubeadm/bootstrapper.ts';
-import { createSecretsKeyActivities } from '../../../activities/secrets-key/secrets-key-activities.ts';
+import { createSecretsKeyActivities } from '../../../activities/entry/secrets-key-activities.ts';
 import { renderEncryptionConfig } from '../../../domain/kubeadm/encryption-config.ts';
 import { acceptedCluster, allocation } from '../../unit/domain/support/clusters.ts';
 import { fakeRunner } from '../ssh/fake-runner.ts';

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { createAuditLogActivities } from '../../../activities/backup/audit-log-activities.ts';
+import { createAuditLogActivities } from '../../../activities/entry/audit-log-activities.ts';
 import type { CommandRunner } from '../../../activities/seams/command-runner.ts';
 import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
 import { auditLogPaths } from '../../../domain/backup/audit-log.ts';

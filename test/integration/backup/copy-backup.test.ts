@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { createBackupCatalog } from '../../../activities/backup/backup-catalog.ts';
 import { createBackupKey } from '../../../activities/backup/backup-key.ts';
-import { createBackupCopyActivities } from '../../../activities/backup/copy-activities.ts';
+import { createBackupCopyActivities } from '../../../activities/entry/backup-copy-activities.ts';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
 import type { CommandRunner } from '../../../activities/seams/command-runner.ts';
 import { recordOf } from '../../../activities/store/cluster-record.ts';

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { vi } from 'vitest';
-import { createBackupRequestActivities } from '../../../activities/backup/backup-request-activities.ts';
+import { createBackupRequestActivities } from '../../../activities/entry/backup-request-activities.ts';
 import { backupKeyOf, createBackupCatalog } from '../../../activities/backup/backup-catalog.ts';
 import type { BackupKey } from '../../../activities/backup/backup-key.ts';
 import { createBackupKeys } from '../../../activities/backup/backup-keys.ts';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
-import { createRecoveryRequestActivities } from '../../../activities/recovery/recovery-request-activities.ts';
+import { createRecoveryRequestActivities } from '../../../activities/entry/recovery-request-activities.ts';
 import { running } from '../../unit/domain/recovery/recoveries.ts';
 import { openTestStore } from '../store/open-store.ts';
 import { etcdSnapshot, sampleObject, streamOf, wholeParts } from './sample-backup.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { findObstacle } from '../../../activities/backup-server/serve-backup.ts';
 import { describeSample, sampleParts, sampleSecrets, sampleId } from './sample-backup.ts';
-import { createRehearsalActivities } from '../../../activities/backup-server/rehearsal-activities.ts';
+import { createRehearsalActivities } from '../../../activities/entry/rehearsal-activities.ts';
 import { openBackups, run } from './open-backups.ts';
 import { serverTools } from '../../../workers/backups.ts';
 import { settingsOfManifest } from '../../../activities/backup-server/server-settings.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { createSshKey } from '../../../activities/store/ssh-keys.ts';
+import { createSshKey } from '../../../activities/pki/ssh-keys.ts';
 import { runSsh } from '../../../cli/machine/ssh-session.ts';
 import { listen } from '../../listen.ts';
 import { scratchOfTest } from '../../scratch.ts';

@@ -1,6 +1,6 @@
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { createProber } from '../../../activities/probes/prober.ts';
+import { createProber } from '../../../activities/hosts/prober.ts';
 import { DEFAULT_PROBE } from '../../../api/defaults.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
 import { listen } from '../../listen.ts';

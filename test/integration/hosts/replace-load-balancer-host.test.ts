@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
-import { requireHosts } from '../../../activities/provisioner/order-hosts.ts';
+import { requireHosts } from '../../../activities/hosts/order-hosts.ts';
 import { PROVISIONER_API_VERSION } from '../../../api/provisioner-protocol.ts';
 import type { Order } from '../../../domain/hosts/order.ts';
 import { createHost, storedFacts } from '../../unit/domain/hosts/example-facts.ts';

@@ -5,7 +5,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
-import { sendProbe } from '../../../activities/probes/send-probe.ts';
+import { sendProbe } from '../../../activities/hosts/send-probe.ts';
 import type { Jump } from '../../../activities/ssh/connection.ts';
 import { JumpHostError } from '../../../activities/ssh/errors.ts';
 import { DEFAULT_PROBE } from '../../../api/defaults.ts';

@@ -1,6 +1,6 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { expect, test } from 'vitest';
-import { createRecoveryActivities } from '../../../activities/recovery/recovery-activities.ts';
+import { createRecoveryActivities } from '../../../activities/entry/recovery-activities.ts';
 import type { CommandResult, SshTarget } from '../../../activities/seams/command-runner.ts';
 import { SshConnectionLostError, SshUnreachableError } from '../../../activities/ssh/errors.ts';
 import { machine, allocation } from '../../unit/domain/support/clusters.ts';

@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
 import { createJoinActivities, joinInstallation, listProviderHosts } from '../../../activities/provider-hosts/join.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
-import { HostAwayError } from '../../../activities/temporal/run-on-host.ts';
+import { HostAwayError } from '../../../activities/runtime/placement.ts';
 import { scratchOfTest } from '../../scratch.ts';
 
 type Joining = Parameters<typeof joinInstallation>[0];

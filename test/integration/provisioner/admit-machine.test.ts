@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { findJumpAccess } from '../../../activities/hosts/host-of-machine.ts';
 import { hostTarget } from '../../../activities/hosts/host-target.ts';
-import { admitMachine } from '../../../activities/provisioner/admit-machine.ts';
+import { admitMachine } from '../../../activities/hosts/admit-machine.ts';
 import type { Order, OrderSpec } from '../../../domain/hosts/order.ts';
 import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { wholeCluster } from '../../unit/domain/rollout/support/rolling.ts';

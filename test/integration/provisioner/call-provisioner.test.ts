@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { callProvisioner } from '../../../activities/provisioner/call-provisioner.ts';
+import { callProvisioner } from '../../../activities/hosts/call-provisioner.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 import { poolOf } from './pool-of.ts';
 
@@ -69,7 +69,7 @@ test('a provisioner that is silent for ten minutes is stopped with its children'
 
 test('a provisioner ends with its children when the worker is killed', async () => {
   const child = await silentChild();
-  const module = new URL('../../../activities/provisioner/call-provisioner.ts', import.meta.url).href;
+  const module = new URL('../../../activities/hosts/call-provisioner.ts', import.meta.url).href;
   const call = `callProvisioner(${JSON.stringify(poolOf(child.script))}, ${JSON.stringify(list)}, new AbortController().signal)`;
   const worker = spawn(process.execPath, ['--input-type=module', '-e', `await (await import(${JSON.stringify(module)})).${call}`]);
   await child.started();

@@ -1,12 +1,12 @@
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { createClusterReleaseActivities } from '../../../activities/adopt/release-activities.ts';
+import { createClusterReleaseActivities } from '../../../activities/entry/release-activities.ts';
 import { secretsSchema } from '../../../activities/backup/backup-schemas.ts';
 import { collectPools } from '../../../activities/backup/collect-pools.ts';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
-import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
-import { createPoolTasks } from '../../../activities/provisioner/pool-tasks.ts';
-import { restorePools, hostsOfPools } from '../../../activities/provisioner/restore-pools.ts';
+import { untilCleanedUp } from '../../../activities/hosts/order-hosts.ts';
+import { createPoolTasks } from '../../../activities/hosts/pool-tasks.ts';
+import { restorePools, hostsOfPools } from '../../../activities/hosts/restore-pools.ts';
 import { restoreHosts } from '../../../activities/recovery/restore-hosts.ts';
 import type { Store } from '../../../activities/seams/store.ts';
 import { createInventory } from '../../../activities/hosts/inventory.ts';

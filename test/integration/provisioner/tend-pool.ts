@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { createPoolTasks } from '../../../activities/provisioner/pool-tasks.ts';
+import { createPoolTasks } from '../../../activities/hosts/pool-tasks.ts';
 import type { NamedTask } from '../../../domain/hosts/named-task.ts';
 
 /** Does for the pool "cloud" what its workflow does, without Temporal. test/workflow/fault-matrix/pools.test.ts runs the real one. */

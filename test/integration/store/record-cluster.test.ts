@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createRecordActivities } from '../../../activities/store/record-activities.ts';
+import { createRecordActivities } from '../../../activities/entry/record-activities.ts';
 import { startOperation } from '../../../domain/state/accept-command.ts';
 import { scale } from '../../../domain/commands/scale.ts';
 import { newCluster } from '../../../domain/state/new-cluster.ts';

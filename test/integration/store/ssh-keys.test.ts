@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import ssh2 from 'ssh2';
 import { expect, onTestFinished, test } from 'vitest';
-import { createSshKey } from '../../../activities/store/ssh-keys.ts';
+import { createSshKey } from '../../../activities/pki/ssh-keys.ts';
 import { sshFingerprint } from '../../../domain/hosts/ssh-fingerprint.ts';
 import { howMany } from '../../how-many.ts';
 import { listen } from '../../listen.ts';

@@ -3,7 +3,7 @@ import pc from 'picocolors';
 import { expect, test } from 'vitest';
 import { flannelObjects } from '../../../activities/addons/flannel.ts';
 import { waitForWorkloads } from '../../../activities/kubernetes/wait-for-workloads.ts';
-import { createObserveActivities } from '../../../activities/watch/observe-activities.ts';
+import { createObserveActivities } from '../../../activities/entry/observe-activities.ts';
 import type { WorkloadCluster } from '../../../activities/seams/workload-cluster.ts';
 import { renderDescription } from '../../../cli/render/describe.ts';
 import { paintLines } from '../../../cli/render/text.ts';

@@ -1,7 +1,7 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { expect, test } from 'vitest';
 import { flannelObjects } from '../../../activities/addons/flannel.ts';
-import { createFlannelActivities } from '../../../activities/addons/flannel-activities.ts';
+import { createFlannelActivities } from '../../../activities/entry/flannel-activities.ts';
 import type { DeliveredObject } from '../../../api/delivered-objects.ts';
 import { flannelImage } from '../../../api/versions.mjs';
 import { imagesToCarry } from '../../../domain/node/images-to-carry.ts';

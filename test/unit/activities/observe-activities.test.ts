@@ -1,7 +1,7 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { expect, test } from 'vitest';
 import { createHostEndpoint } from '../../../activities/hosts/endpoint.ts';
-import { createObserveActivities } from '../../../activities/watch/observe-activities.ts';
+import { createObserveActivities } from '../../../activities/entry/observe-activities.ts';
 import { clusterConditions } from '../../../domain/status/cluster-conditions.ts';
 import type { ClusterObservation } from '../../../domain/state/observation.ts';
 import { at, goodObservation, runningState } from '../cli/support/sample-cluster.ts';

@@ -1,6 +1,6 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { expect, test } from 'vitest';
-import { createSoftwareActivities } from '../../../activities/providers/software-activities.ts';
+import { createSoftwareActivities } from '../../../activities/entry/software-activities.ts';
 import { acceptedCluster, allocation, machine } from '../domain/support/clusters.ts';
 
 const from = ['v1.36.8', 'v1.36.8', 'v1.37.3'].map((version, index) => ({ ...machine(`cp-${index + 1}`), version }));

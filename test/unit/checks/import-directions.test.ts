@@ -36,12 +36,15 @@ const wrong: readonly (readonly [string, string, string])[] = [
   ['simulator/rules/reads-clock.ts', 'node:timers', 'pure-has-no-builtins'],
   ['activities/simulates.ts', '../simulator/rules.ts', 'activities-see-domain'],
   ['workers/has-terminal.ts', '../cli/main.ts', 'workers-do-not-see-cli'],
+  ['activities/store/sees-hosts.ts', '../hosts/inventory.ts', 'activities-have-an-order'],
+  ['activities/unplaced/new.ts', '../hosts/inventory.ts', 'activities-have-an-order'],
   ['domain/cycle-a.ts', './cycle-b.ts', 'no-cycles'],
 ];
 const right = [
   'domain/machine.ts',
   'simulator/rules.ts',
   'activities/store.ts',
+  'activities/hosts/inventory.ts',
   'workflows/contracts/messages.ts',
   'workflows/cluster/cluster.ts',
   'cli/main.ts',

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { createHistoryActivities } from '../../../activities/store/history-activities.ts';
-import { ClusterNotFoundError, RevisionNotFoundError } from '../../../activities/requests/request-errors.ts';
+import { createHistoryActivities } from '../../../activities/entry/history-activities.ts';
+import { ClusterNotFoundError, RevisionNotFoundError } from '../../../activities/runtime/request-errors.ts';
 import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';

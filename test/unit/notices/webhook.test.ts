@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { createNoticeActivities } from '../../../activities/webhook/notice-activities.ts';
+import { createNoticeActivities } from '../../../activities/entry/notice-activities.ts';
 import type { Webhook } from '../../../activities/webhook/webhook.ts';
 import type { Notice } from '../../../domain/state/notice.ts';
 import { readWorkerConfig } from '../../../workers/config.ts';

@@ -2,10 +2,10 @@ import { X509Certificate } from 'node:crypto';
 import { KubeConfig } from '@kubernetes/client-node';
 import { describe, expect, it, vi } from 'vitest';
 import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
-import { createKubeconfigActivities } from '../../../activities/pki/kubeconfig-activities.ts';
+import { createKubeconfigActivities } from '../../../activities/entry/kubeconfig-activities.ts';
 import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
-import { IdentityRefusedError } from '../../../activities/requests/request-errors.ts';
+import { IdentityRefusedError } from '../../../activities/runtime/request-errors.ts';
 import type { IssuedKubeconfigs } from '../../../activities/store/issued-kubeconfigs.ts';
 import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
 

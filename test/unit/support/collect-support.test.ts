@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { createSupportActivities } from '../../../activities/support/support-activities.ts';
+import { createSupportActivities } from '../../../activities/entry/support-activities.ts';
 import type { CommandResult } from '../../../activities/seams/command-runner.ts';
 import type { ClusterRecords } from '../../../activities/store/cluster-records.ts';
 import type { ClusterSecrets } from '../../../activities/store/cluster-secrets.ts';

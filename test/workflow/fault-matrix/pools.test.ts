@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { historyToJSON } from '@temporalio/common/proto-utils';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
+import { untilCleanedUp } from '../../../activities/hosts/order-hosts.ts';
 import { startPool } from '../../../workers/pools.ts';
 import { until, untilTrue } from '../../e2e/harness/until.ts';
 import { lendHost } from '../../integration/hosts/support/lent-host.ts';

@@ -2,7 +2,7 @@
 import { mkdir } from 'node:fs/promises';
 import { historyToJSON } from '@temporalio/common/proto-utils';
 import { expect, onTestFinished, test } from 'vitest';
-import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
+import { untilCleanedUp } from '../../../activities/hosts/order-hosts.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';

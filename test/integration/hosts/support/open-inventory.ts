@@ -1,7 +1,7 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { onTestFinished } from 'vitest';
 import { createInventory, type Inventory } from '../../../../activities/hosts/inventory.ts';
-import { createInventoryActivities } from '../../../../activities/hosts/inventory-activities.ts';
+import { createInventoryActivities } from '../../../../activities/entry/inventory-activities.ts';
 import type { CommandRunner } from '../../../../activities/seams/command-runner.ts';
 import { createSshCommandRunner } from '../../../../activities/ssh/command-runner.ts';
 import { openFileStore } from '../../../../activities/store/file-store.ts';

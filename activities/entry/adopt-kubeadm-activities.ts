@@ -1,0 +1,85 @@
+import { defined } from '../../api/defined.ts';
+import { knownReleases } from '../../api/kubernetes-releases.mjs';
+import { decideAdoption, nameOf, type KubeadmAdoption } from '../../domain/recovery/adopt-kubeadm/decide-adoption.ts';
+import type { KubeadmFacts } from '../../domain/recovery/adopt-kubeadm/facts.ts';
+import type { Obstacle } from '../../domain/recovery/adopt-kubeadm/obstacles.ts';
+import { reportAdoption, type KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.ts';
+import { VersionNotAvailableError } from '../docker/errors.ts';
+import { lookAtKubeadm, type KubeadmLook } from '../hosts/look-at-kubeadm.ts';
+import { takeOverKubeadm, type KubeadmTakeOver } from '../hosts/take-over-kubeadm.ts';
+import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
+import type { Services } from '../services/services.ts';
+
+export type KubeadmRequest = {
+  /** Names or addresses of hosts in the inventory. */
+  readonly hosts: readonly string[];
+  /** Name that Slipway gives the cluster. Defaults to the cluster's own name. */
+  readonly name?: string;
+};
+
+/** Examines and takes over clusters that users created with kubeadm on hosts of the inventory. */
+export function createAdoptKubeadmActivities(
+  deps: KubeadmLook & KubeadmTakeOver & Pick<Services, 'installation' | 'records' | 'isManaged'>,
+) {
+  const { records, software } = deps;
+
+  const look = async ({ hosts, name: wanted }: KubeadmRequest) => {
+    const facts = await lookAtKubeadm(deps, hosts, cancellationSignal());
+    const name = nameOf(facts, wanted);
+    const claimedAs = facts.hosts.flatMap(({ claim }) => (claim?.cluster.name === name ? [claim.cluster.uid] : []))[0];
+    const record = await records.findByName(name);
+    const isManaged = await deps.isManaged(name);
+    const isTaken = isManaged || (record !== undefined && record.identity.uid !== claimedAs);
+    const found = decideAdoption(facts, { name, versions: knownReleases, ...defined({ uid: isTaken ? undefined : claimedAs }) });
+    const others = [...(isTaken ? [taken(name)] : []), ...findMissingSoftware(facts)];
+    const adoption: KubeadmAdoption = others.length === 0 ? found : { ...found, action: 'refuse', reasons: [...found.reasons, ...others] };
+    return { name, facts, adoption };
+  };
+
+  const findMissingSoftware = ({ cluster }: KubeadmFacts): readonly Obstacle[] => {
+    const wanted = [...new Set(cluster?.nodes.map(({ version }) => version))];
+    return wanted
+      .filter((version) => !isThere(version))
+      .map((version) => ({
+        message: `the software for new Machines of Kubernetes ${version} is not installed on this host`,
+        next: `slipway setup --kubernetes-version ${version}`,
+      }));
+  };
+
+  const isThere = (version: string): boolean => {
+    try {
+      software.check(version);
+      return true;
+    } catch (error) {
+      if (error instanceof VersionNotAvailableError) return false;
+      throw error;
+    }
+  };
+
+  return {
+    async lookAtKubeadmCluster(request: KubeadmRequest): Promise<KubeadmReport> {
+      const { name, facts, adoption } = await look(request);
+      return reportAdoption(facts, { name, adoption });
+    },
+
+    /** Takes a kubeadm cluster over. Examines it again first, and changes nothing if it cannot be adopted. */
+    async takeOverKubeadmCluster(request: KubeadmRequest): Promise<KubeadmReport> {
+      reportProgress({ phase: 'looking at the cluster' });
+      const { name, facts, adoption } = await look(request);
+      const { action, described } = adoption;
+      if (action === 'adopt' && described !== undefined) {
+        const cluster = { installation: deps.installation, name, uid: await records.reserveUid(name) };
+        await takeOverKubeadm(
+          deps,
+          { cluster, facts, ...described, onProgress: (phase) => reportProgress({ phase: 'taking over', waitingFor: phase }) },
+          cancellationSignal(),
+        );
+      }
+      return reportAdoption(facts, { name, adoption });
+    },
+  };
+}
+
+function taken(name: string): Obstacle {
+  return { message: `this installation already has a cluster named ${name}`, next: 'Choose another name for the cluster: --name NAME' };
+}

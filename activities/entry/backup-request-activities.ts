@@ -1,0 +1,209 @@
+import { log } from '@temporalio/activity';
+import { defined } from '../../api/defined.ts';
+import { seal } from '../../api/secrets/sealed-box.ts';
+import type { BackupRetention } from '../../api/backup-schedule.ts';
+import type { BackupFacts } from '../../domain/backup/backup-health.ts';
+import type { BackupKeyView, BackupList, ListedBackup, VerifiedBackup } from '../../domain/backup/backup-view.ts';
+import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
+import { type BackupSource, backupSourceOf } from '../../domain/backup/backup-source.ts';
+import { findNewest } from '../../domain/backup/newest-backup.ts';
+import { backupsToRemove } from '../../domain/backup/retention.ts';
+import { findLosses } from '../../domain/loss/find-losses.ts';
+import { namesOf } from '../../domain/loss/loss.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { damageKeyOf, writeDamage } from '../backup/damage-marks.ts';
+import { BackupDamagedError, BackupTruncatedError } from '../backup/errors.ts';
+import { observeOwnHost } from '../backup/observe-own-host.ts';
+import { unsealKeys } from '../backup/backup-key.ts';
+import { verifyBackup } from '../backup/verify-backup.ts';
+import type { EtcdTools } from '../backup/throwaway-etcd.ts';
+import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
+import { AdmissionRefusedError, ClusterNotFoundError } from '../runtime/request-errors.ts';
+import type { Services } from '../services/services.ts';
+import { findManaged } from '../temporal/find-managed.ts';
+
+/** Age after which an incomplete upload counts as abandoned, because the worker that wrote it must have died. */
+const abandonedMs = 24 * 3_600_000;
+
+/** Backup activities that need the destination, keys and schedules, but no Machine. */
+export function createBackupRequestActivities(
+  {
+    clusters,
+    catalog,
+    destination,
+    keys,
+    schedules,
+    drills,
+    copies,
+    box,
+    now,
+    records,
+  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'schedules' | 'drills' | 'copies' | 'box' | 'now'> & {
+    readonly records: Pick<Services['records'], 'findByName'>;
+  },
+  etcdTools: (kubernetesVersion: string) => EtcdTools,
+) {
+  /**
+   * Marks a backup as damaged at its destination. If the mark cannot be written, for example on a read-only disk, only reports that as
+   * progress, so that the caller can still throw the error about the damage.
+   */
+  const markDamaged = async (backupKey: string, error: Error): Promise<void> => {
+    const damage = { at: now(), reason: error.message };
+    await writeDamage(destination, { backupKey, damage, signal: cancellationSignal() }).catch((problem: unknown) => {
+      reportProgress({ phase: `the backup could not be marked as damaged: ${String(problem)}` });
+    });
+  };
+  const uidOf = async (cluster: string) => (await records.findByName(cluster))?.identity.uid;
+  const removeBackup = async (key: string, signal: AbortSignal): Promise<void> => {
+    await destination.delete(key, signal);
+    await destination.delete(damageKeyOf(key), signal);
+  };
+
+  return {
+    async findBackupSource(request: { cluster: string; uid?: string; isLast?: true }): Promise<BackupSource> {
+      const state = await findManaged(clusters, request.cluster);
+      const { identity } = state;
+      // Refuses the backup if the cluster was deleted and recreated under the same name. The backup schedule stays, because it may now
+      // belong to the new cluster.
+      if (request.uid !== undefined && request.uid !== identity.uid) {
+        throw new ClusterNotFoundError(
+          `cluster ${request.cluster} was deleted and created again (UID ${identity.uid}, not ${request.uid}). No backup was taken. If this happens again, remove the old cluster's schedule: slipway backup schedule cluster/${request.cluster} --remove`,
+        );
+      }
+      const refusal = findBackupRefusal(state, request);
+      if (refusal !== undefined) throw new AdmissionRefusedError(`${refusal}. No backup was taken; earlier ones are unharmed.`);
+      const { storedOn } = await observeOwnHost({ destination, copies }, identity.uid, state.machines);
+      return { ...backupSourceOf(state), ...(storedOn !== undefined && { isOnOwnHost: true }) };
+    },
+
+    async listBackups(request: { cluster: string }): Promise<BackupList> {
+      const list = await catalog.list({ name: request.cluster }, cancellationSignal());
+      const uid = (await uidOf(request.cluster)) ?? list.backups[0]?.cluster.uid;
+      return {
+        ...list,
+        backups: list.backups.map((backup) => (backup.cluster.uid === uid ? backup : { ...backup, ofFormerCluster: true })),
+      };
+    },
+
+    /**
+     * Returns what `slipway describe` shows about a cluster's backups. If the destination does not answer, its error
+     * becomes a part of the answer.
+     */
+    async observeBackups(request: { cluster: string; uid: string }): Promise<BackupFacts> {
+      const { cluster, uid } = request;
+      const [[own], schedule, failure] = await Promise.all([keys.view(), schedules.find(cluster), schedules.findFailure(cluster)]);
+      const common = defined({
+        key: own && defined({ keyId: own.keyId, exportedAt: own.exported?.at }),
+        failure,
+        drill: await drills.find(uid),
+        schedule: schedule && {
+          ...defined({ cron: schedule.cron, timeZone: schedule.timeZone, drillEveryMs: schedule.drillEveryMs }),
+          maxAgeMs: schedule.maxAgeMs,
+          paused: schedule.pausedNow,
+          since: schedule.createdAt,
+        },
+      });
+      try {
+        const { backups } = await catalog.list({ name: cluster, uid }, cancellationSignal());
+        const good = backups.filter(({ damaged }) => damaged === undefined);
+        const newest = findNewest(backups);
+        const damaged = backups.filter(({ damaged: damage }) => damage !== undefined).map(({ id }) => id);
+        const { machines = [] } = (await records.findByName(cluster)) ?? {};
+        return {
+          ...common,
+          ...(await observeOwnHost({ destination, copies }, uid, machines)),
+          count: good.length,
+          ...(damaged.length === 0 ? {} : { damaged }),
+          ...(newest === undefined
+            ? {}
+            : { newest: { id: newest.id, createdAt: newest.createdAt, kubernetesVersion: newest.kubernetesVersion } }),
+        };
+      } catch (error) {
+        if (!(error instanceof Error)) throw error;
+        return { ...common, count: 0, problem: error.message };
+      }
+    },
+
+    async describeBackup(request: { cluster: string; id: string }): Promise<{ readonly backup: ListedBackup; readonly location: string }> {
+      const { backup } = await catalog.find(request.cluster, request.id, cancellationSignal());
+      return { backup, location: destination.location };
+    },
+
+    /**
+     * Verifies a backup, and sets or clears its damage mark. Decrypts it with the user's exported key file (`key`, encrypted by the CLI) if
+     * there is one, else with the keys in the store.
+     */
+    async verifyBackup(request: { cluster: string; id: string; restore: boolean; key?: string }): Promise<VerifiedBackup> {
+      const { cluster, id, restore } = request;
+      const signal = cancellationSignal();
+      const { key: backupKey, backup } = await catalog.find(cluster, id, signal);
+      const given = request.key === undefined ? await keys.list() : unsealKeys(box, request.key);
+      const verified = await verifyBackup({
+        ...(await catalog.open({ name: cluster, uid: backup.cluster.uid, id }, given, signal)),
+        bytes: backup.bytes,
+        restore: restore ? etcdTools : undefined,
+        signal,
+        onPhase: (phase) => reportProgress({ phase }),
+      }).catch(async (error: unknown) => {
+        if (error instanceof BackupDamagedError || error instanceof BackupTruncatedError) await markDamaged(backupKey, error);
+        throw error;
+      });
+      if (backup.damaged !== undefined) await destination.delete(damageKeyOf(backupKey), signal);
+      const uid = await uidOf(cluster);
+      return uid === undefined || uid === backup.cluster.uid ? verified : { ...verified, ofFormerCluster: true };
+    },
+
+    async deleteBackup(request: { cluster: string; id: string }): Promise<void> {
+      const { key } = await catalog.find(request.cluster, request.id, cancellationSignal());
+      await removeBackup(key, cancellationSignal());
+    },
+
+    /** Returns a backup's file path or download URL, encrypted for the CLI because anyone with the URL can download the backup. */
+    async locateBackup(request: { cluster: string; id: string; recipient: string }): Promise<{ sealed: string }> {
+      const { key, backup } = await catalog.find(request.cluster, request.id, cancellationSignal());
+      return {
+        sealed: seal(request.recipient, JSON.stringify({ ...(await destination.locate(key)), bytes: backup.bytes }), 'backup-location'),
+      };
+    },
+
+    /**
+     * Deletes backups beyond the retention limits, oldest first, so that an interruption leaves the newer ones. Callers must wait until a
+     * new backup is complete.
+     */
+    async pruneBackups(request: { cluster: ClusterIdentity; keep: BackupRetention }): Promise<readonly string[]> {
+      const signal = cancellationSignal();
+      const { backups } = await catalog.list(request.cluster, signal);
+      const expired = backupsToRemove(backups, request.keep, now()).map(({ id }) => id);
+      const needed = namesOf(findLosses({ action: 'remove backups', backups, ids: expired }));
+      const remove = expired.filter((id) => !needed.includes(id));
+      for (const id of remove) {
+        reportProgress({ phase: `removing backup ${id}` });
+        const { key } = await catalog.find(request.cluster.name, id, signal);
+        await removeBackup(key, signal);
+      }
+      // Removing incomplete uploads needs extra permissions and only frees space, so a failure is only logged.
+      await destination.removeAbandoned(now() - abandonedMs, signal).catch((error: unknown) => {
+        signal.throwIfAborted();
+        log.warn('unfinished uploads could not be removed from the backup destination', { error: String(error) });
+      });
+      return remove;
+    },
+
+    async listBackupKeys(): Promise<readonly BackupKeyView[]> {
+      return keys.view();
+    },
+
+    async exportBackupKeys(request: { recipient: string }): Promise<{ sealed: string }> {
+      return { sealed: seal(request.recipient, JSON.stringify(await keys.export()), 'backup-keys') };
+    },
+
+    async confirmBackupKeyExport(request: { keyIds: readonly string[]; actor: string }): Promise<void> {
+      await keys.markExported(request.keyIds, request.actor);
+    },
+
+    async rotateBackupKey(): Promise<readonly BackupKeyView[]> {
+      await keys.rotate();
+      return keys.view();
+    },
+  };
+}

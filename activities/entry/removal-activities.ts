@@ -1,0 +1,205 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { defined } from '../../api/defined.ts';
+import { unexpectedClaims } from '../../domain/state/machine-data.ts';
+import { type OrphanedClaim, findOrphaned } from '../../domain/data/orphaned-claim.ts';
+import type { DrainRule } from '../../api/drain-rule.ts';
+import { decideRelease, isEnding } from '../../domain/drain/decide-release.ts';
+import { decideVolumeDetach } from '../../domain/drain/decide-volume-detach.ts';
+import { judgeNode, type NodeReachability } from '../../domain/drain/node-reachability.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { drain, type DrainResult } from '../kubernetes/drain.ts';
+import { machineOf } from './infrastructure-activities.ts';
+import type { MachineTask } from '../seams/cluster-scope.ts';
+import { apiAccess } from '../kubernetes/api-access.ts';
+import { describeApiError } from '../kubernetes/errors.ts';
+import { deleteAtOnce } from '../kubernetes/lost-pods.ts';
+import { shareReads, readBoundClaims } from '../kubernetes/read-data.ts';
+import { activityStartedAt, cancellationSignal, reportProgress } from '../runtime/progress.ts';
+import type { Services } from '../services/services.ts';
+import { sshTarget } from '../ssh/ssh-target.ts';
+import type { HostFate } from '../../domain/steps/host-fate.ts';
+import type { DrainInput } from '../../domain/steps/machine-inputs.ts';
+import { onHostQueue } from '../runtime/placement.ts';
+
+const pollMs = 1000;
+
+type DrainTask = MachineTask & Pick<DrainInput, 'isGone'>;
+
+/** Activities that remove a Machine or a whole cluster. Each succeeds if its target is already gone. */
+export function createRemovalActivities({ maintenance, workload, provider, bootstrapper, runner, now }: Services) {
+  const readSharedData = shareReads(workload);
+
+  const lookAtNode = async (task: DrainTask, signal: AbortSignal): Promise<NodeReachability> => {
+    const { name } = task.machine;
+    const node = (await workload.listNodes(apiAccess(task), signal)).find((found) => found.name === name);
+    // Lists the provider's machines only if the Node is Unknown or the Machine is gone, because on hosts that logs in to each of them.
+    if (node?.ready !== 'Unknown' && task.isGone !== true) return 'answers';
+    const machine = (await provider.machines.list(task.cluster, signal)).find((found) => found.machine === name);
+    return judgeNode({ ...defined({ node }), machine: machine?.state ?? 'absent', now: now() });
+  };
+
+  return onHostQueue({
+    async cordonNode(task: MachineTask): Promise<{ readonly exists: boolean }> {
+      return { exists: await maintenance.cordon(apiAccess(task), task.machine.name, cancellationSignal()) };
+    },
+
+    /** Uncordons the Node if a removal cordoned it. A Node that a user cordoned stays cordoned. */
+    async uncordonNode(task: MachineTask): Promise<void> {
+      await maintenance.uncordon(apiAccess(task), task.machine.name, cancellationSignal());
+    },
+
+    /** @throws DrainImpossibleError if a retry would not help */
+    async drainNode(
+      task: DrainTask & { readonly drainTimeoutMs?: number; readonly drainRules?: readonly DrainRule[] },
+    ): Promise<DrainResult> {
+      const signal = cancellationSignal();
+      const access = apiAccess(task);
+      const node = task.machine.name;
+      return drain({
+        maintenance,
+        access,
+        node,
+        rules: task.drainRules ?? [],
+        signal,
+        lookAtNode: () => lookAtNode(task, signal),
+        elapsedMs: () => now() - activityStartedAt(),
+        ...defined({ timeoutMs: task.drainTimeoutMs }),
+        onProgress: (progress) => reportProgress({ phase: 'drain', ...progress }),
+      });
+    },
+
+    async waitForVolumesDetached(
+      task: DrainTask & { readonly volumeDetachTimeoutMs?: number },
+    ): Promise<{ readonly outcome?: 'timeout' | 'unreachable'; readonly left: readonly string[] }> {
+      const signal = cancellationSignal();
+      const access = apiAccess(task);
+      const { name } = task.machine;
+      const timeoutMs = task.volumeDetachTimeoutMs;
+      for (;;) {
+        const [attached, pods, reachability] = await Promise.all([
+          maintenance.listAttachedVolumes(access, name, signal),
+          maintenance.listPods(access, name, signal),
+          lookAtNode(task, signal),
+        ]);
+        const decision = decideVolumeDetach({
+          attached,
+          claimsOfLeftPods: pods.flatMap(({ claims = [] }) => claims),
+          reachable: reachability === 'answers',
+          elapsedMs: now() - activityStartedAt(),
+          ...defined({ timeoutMs }),
+        });
+        if (decision.action === 'done') return { left: [] };
+        if (decision.action === 'giveUp') return { outcome: reachability === 'answers' ? 'timeout' : 'unreachable', left: decision.left };
+        reportProgress({ phase: 'volumes detached', waitingFor: decision.waitingFor.slice(0, 3).join(', ') });
+        await sleep(pollMs, undefined, { signal });
+      }
+    },
+
+    /**
+     * Marks the Node of a powered-off Machine as out of service, and deletes its terminating Pods. Then waits a limited time for
+     * Kubernetes to detach their volumes, and returns the Pods and volumes that remain.
+     */
+    async markOutOfService(task: MachineTask): Promise<{ readonly left: readonly string[] }> {
+      const signal = cancellationSignal();
+      const access = apiAccess(task);
+      const { name } = task.machine;
+      const taintedAt = await maintenance.taintOutOfService(access, name, signal);
+      for (;;) {
+        const [pods, attached] = await Promise.all([
+          maintenance.listPods(access, name, signal),
+          maintenance.listAttachedVolumes(access, name, signal),
+        ]);
+        const decision = decideRelease({ pods, attached, elapsedMs: now() - taintedAt });
+        if (decision.action === 'done') return { left: [] };
+        if (decision.action === 'giveUp') return { left: decision.left };
+        reportProgress({ phase: 'out of service', waitingFor: decision.waitingFor.slice(0, 3).join(', ') });
+        // Kubernetes' Pod garbage collector would delete these Pods too, but it runs every 20 s and skips Nodes that are still Ready.
+        await deleteAtOnce({ maintenance, access, signal }, pods.filter(isEnding));
+        await sleep(pollMs, undefined, { signal });
+      }
+    },
+
+    /**
+     * Shuts the API server down gracefully, so that clients can reconnect. A Machine that cannot be reached has no
+     * clients, so errors are ignored.
+     */
+    async stopApiServer(task: MachineTask): Promise<{ readonly stopped: boolean }> {
+      const signal = cancellationSignal();
+      try {
+        const { exitCode } = await bootstrapper.stopApiServer(sshTarget(task), signal);
+        return { stopped: exitCode === 0 };
+      } catch {
+        signal.throwIfAborted();
+        return { stopped: false };
+      }
+    },
+
+    /**
+     * Deletes a Machine's infrastructure. With `mayLose`, deletes nothing if the Machine holds the data of any other claim, and returns those
+     * claims: a volume may have been bound since the removal was planned.
+     */
+    async deleteMachine(
+      task: MachineTask & { readonly madeAgain?: true; readonly mayLose?: readonly string[]; readonly hostFate?: HostFate },
+    ): Promise<{ readonly holds?: readonly string[]; readonly toReinstall?: string }> {
+      const { machine, madeAgain, mayLose, hostFate } = task;
+      const holds =
+        mayLose === undefined ? [] : unexpectedClaims(await readSharedData(apiAccess(task), cancellationSignal()), machine.name, mayLose);
+      if (holds.length > 0) return { holds };
+      const isDiscarded = machine.ordered !== undefined && machine.deletion !== undefined ? (true as const) : undefined;
+      const toReinstall = hostFate && (await provider.machines.setHostAside?.({ ...machineOf(task), hostFate }, cancellationSignal()));
+      await provider.machines.delete({ ...machineOf(task), ...defined({ madeAgain, isDiscarded }) }, cancellationSignal());
+      return defined({ toReinstall });
+    },
+
+    /** Returns those of the given claims whose volumes no Node can reach any more, once the Machine's Node is deleted. */
+    async findOrphanedClaims(task: MachineTask & { readonly claims: readonly string[] }): Promise<readonly OrphanedClaim[]> {
+      const [access, signal] = [apiAccess(task), cancellationSignal()];
+      const [nodes, found] = await Promise.all([
+        workload.readNodes(access, signal),
+        readBoundClaims({ workload, access, signal }, task.claims),
+      ]);
+      return found.flatMap((bound) => findOrphaned(bound, nodes) ?? []);
+    },
+
+    async renewClaims(task: MachineTask & { readonly claims: readonly OrphanedClaim[] }): Promise<void> {
+      const [access, signal] = [apiAccess(task), cancellationSignal()];
+      for (const claim of task.claims) {
+        reportProgress({ phase: 'renew claims', waitingFor: `PersistentVolumeClaim ${claim.namespace}/${claim.name} to be deleted` });
+        while (!(await maintenance.deleteClaim(access, claim, signal))) await sleep(pollMs / 4, undefined, { signal });
+        if (claim.successor !== undefined) await workload.deliver(access, { objects: [claim.successor], strategy: 'ApplyOnce' }, signal);
+      }
+    },
+
+    async taintBreakfix(task: MachineTask): Promise<void> {
+      await maintenance.taintBreakfix(apiAccess(task), task.machine.name, cancellationSignal());
+    },
+
+    async deleteNode(task: MachineTask): Promise<void> {
+      await maintenance.deleteNode(apiAccess(task), task.machine.name, cancellationSignal());
+    },
+
+    /** Retries the deletion of the Node for `timeoutMs`. If no attempt succeeds, returns the Node with the last error. */
+    async tryToDeleteNode(task: MachineTask & { readonly timeoutMs: number }): Promise<{ readonly left: readonly string[] }> {
+      const signal = cancellationSignal();
+      for (;;) {
+        try {
+          await maintenance.deleteNode(apiAccess(task), task.machine.name, signal);
+          return { left: [] };
+        } catch (error) {
+          signal.throwIfAborted();
+          const waitingFor = `Node ${task.machine.name} to be deleted (${describeApiError(error)})`;
+          if (now() - activityStartedAt() >= task.timeoutMs) return { left: [waitingFor] };
+          reportProgress({ phase: 'Node', waitingFor });
+        }
+        await sleep(pollMs, undefined, { signal });
+      }
+    },
+
+    async deleteInfrastructure(request: {
+      cluster: ClusterIdentity;
+    }): Promise<{ readonly removed: readonly string[]; readonly left: readonly string[] }> {
+      runner.forget(request.cluster.uid);
+      return { left: [], ...(await provider.deleteCluster(request.cluster, cancellationSignal())) };
+    },
+  });
+}

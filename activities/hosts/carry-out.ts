@@ -1,0 +1,280 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { defined } from '../../api/defined.ts';
+import type { ProvisionedPool } from '../../api/host-pool.ts';
+import type { ProvisionerRefusal } from '../../api/provisioner-protocol.ts';
+import { writeSeconds } from '../../api/validation/durations.ts';
+import type { PoolTask } from '../../domain/hosts/decide-orders.ts';
+import { renderUserData } from '../../domain/hosts/first-contact.ts';
+import { removalOf } from '../../domain/hosts/host-state.ts';
+import { judgeListing } from '../../domain/hosts/judge-listing.ts';
+import { preparationHash, removalOrder } from '../../domain/hosts/order.ts';
+import type { Order, PoolState, PoolUse, FailedCall } from '../../domain/hosts/order.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { Inventory } from './inventory.ts';
+import type { ClusterRecords } from '../store/cluster-records.ts';
+import { admitMachine } from './admit-machine.ts';
+import { callProvisioner } from './call-provisioner.ts';
+import { BlindPoolError, ProvisionerError } from './pool-errors.ts';
+import { about, findRunning, listOfCluster, listOfPool } from './see-machines.ts';
+
+/** Dependencies for creating and removing the machines of one provisioner's pool. */
+export type PoolContext = {
+  readonly inventory: Inventory;
+  readonly records: Pick<ClusterRecords, 'load' | 'isDeleted'>;
+  /** Value of the tag slipway-installation. */
+  readonly installation: string;
+  readonly pool: ProvisionedPool;
+  readonly state: PoolState;
+  readonly signal: AbortSignal;
+  readonly now: () => number;
+  /** Milliseconds between two attempts to reach a new machine. */
+  readonly pauseMs: number;
+};
+
+/** What the provisioner has answered, or why a machine is given up. Nothing if there is no more to say than that the task is done. */
+type Outcome = Promise<string | void>;
+
+/** Runs one task of a pool, such as creating or deleting a machine. If the provisioner fails, records the error and rethrows it. */
+export async function carryOut(task: PoolTask, ofPool: PoolContext): Outcome {
+  const { pools } = ofPool.inventory;
+  const { name } = ofPool.pool;
+  const { uid } = ('order' in task ? task.order : task.use).cluster;
+  const context = { ...ofPool, ...defined({ installation: (await pools.findUse(name, uid))?.installation }) };
+  if ('order' in task) {
+    const { order } = task;
+    if (task.action === 'retire') return retire(order, context);
+    if (task.action === 'admit') return admit(order, context);
+    if (task.action === 'delete') return remove(order, context);
+    const sent: Order = { ...order, phase: 'sent' };
+    await pools.saveOrder(sent);
+    return noteFailure(create(sent, context), context, order.setback, (setback) => pools.saveOrder({ ...sent, setback }));
+  }
+  const { use } = task;
+  if (task.action === 'order') return void (await pools.addOrders(context.state, use.cluster, [{ spec: task.spec }]));
+  if (task.action === 'prepare') {
+    return noteFailure(prepare(use, context), context, use.setback, (setback) => pools.saveUse(name, { ...use, setback }));
+  }
+  const before = use.phase === 'leaving' ? use.setback : undefined;
+  return noteFailure(cleanUp(use, context), context, before, (setback) => pools.saveUse(name, { ...use, phase: 'leaving', setback }));
+}
+
+/** Lists the provisioner's machines, and stores how they differ from the machines that Slipway has ordered. @throws ProvisionerError */
+export async function compareWithCloud(context: PoolContext): Promise<string> {
+  const { inventory, pool, state, signal, now } = context;
+  const at = now();
+  try {
+    const machines = await listOfPool(inventory, context, signal);
+    // Reads the pool's ordered machines again, because they may have changed during the provisioner's listing. A machine that appears in
+    // either read counts as ordered.
+    const after = (await inventory.pools.list({ pool: pool.name })).find(({ name }) => name === pool.name);
+    if (after === undefined) return 'the pool is removed';
+    // Only a machine that existed throughout the listing must be in it.
+    const lasting = state.orders.filter(({ id }) => after.orders.some((order) => order.id === id && order.machine !== undefined));
+    const [blindness] = judgeListing({ ...after, savedAt: state.savedAt, orders: lasting }, machines, now()).reasons;
+    if (blindness !== undefined) throw new BlindPoolError(blindness);
+    const known = new Set([...state.orders, ...after.orders].map(({ id }) => id));
+    const listed = new Set(machines.map(({ order }) => order));
+    await inventory.pools.saveListing(pool.name, {
+      at,
+      unknown: await inventory.pools.withoutReleased(machines.filter(({ order }) => !known.has(order))),
+      missing: state.orders.filter(({ id, phase }) => phase === 'ready' && !listed.has(id)).map(({ id }) => id),
+    });
+    return `machines: ${machines.length}`;
+  } catch (error) {
+    if (!(error instanceof ProvisionerError)) throw error;
+    const isBlind = error instanceof BlindPoolError || state.listing?.isBlind;
+    await inventory.pools.saveListing(pool.name, {
+      at,
+      unknown: state.listing?.unknown ?? [],
+      missing: [],
+      failure: error.message,
+      ...defined({ isBlind }),
+    });
+    throw error;
+  }
+}
+
+/** Lists again if the last listing has found none of the pool's machines. @throws BlindPoolError */
+async function requireSight(context: PoolContext): Promise<void> {
+  if (context.state.listing?.isBlind) await compareWithCloud(context);
+}
+
+/** Deletes an order's machine, and checks that it is gone, because a DeleteRequest also succeeds if it finds nothing. @throws ProvisionerError */
+async function deleteMachine(order: Order, context: PoolContext): Promise<void> {
+  const { inventory, pool, state, signal, now } = context;
+  const request = about(context, { order });
+  const isListed = async (): Promise<boolean> =>
+    (await callProvisioner(pool, { kind: 'ListRequest', ...request }, signal)).machines.some((machine) => machine.order === order.id);
+  const what = `pool ${pool.name}: machine ${order.id}${order.machine === undefined ? '' : ` (ID ${order.machine.id})`}`;
+  if (order.machine === undefined) await requireSight(context);
+  else if (await isListed()) await inventory.pools.noteSeen(pool.name, { at: now(), savedAt: state.savedAt });
+  else {
+    await compareWithCloud(context);
+    const [running] = await findRunning(inventory, [order]);
+    if (running !== undefined) {
+      throw new ProvisionerError(`${what} is not found by its tags, but still answers at ${running.address}. Delete it in the cloud`);
+    }
+  }
+  await callProvisioner(pool, { kind: 'DeleteRequest', ...request, order: order.id }, signal);
+  if (await isListed()) throw new ProvisionerError(`${what} is still listed after its DeleteRequest`);
+}
+
+async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolContext): Outcome {
+  const { inventory, pool, signal } = context;
+  await requireSight(context);
+  const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context) };
+  const wanted = (await context.records.load(cluster.uid))?.desired.endpoint;
+  const endpoint = wanted?.ordered?.pool === pool.name ? { port: wanted.port } : undefined;
+  const hasBastion = pool.provisioner.bastion && true;
+  const answer = await callProvisioner(pool, { kind: 'PrepareRequest', ...request, ...defined({ endpoint, hasBastion }) }, signal);
+  if (endpoint !== undefined && answer.kind === 'PrepareAnswer' && answer.endpoint === undefined) {
+    throw new ProvisionerError(
+      `pool ${pool.name}: PrepareRequest: ${pool.provisioner.command} answered without the endpoint that loadBalancer.pool of cluster ${cluster.name} needs`,
+    );
+  }
+  await inventory.pools.saveUse(
+    pool.name,
+    answer.kind === 'Refusal'
+      ? { ...before, cluster, setback: refusedSetback(answer, setback, context) }
+      : { cluster, ...defined({ installation: before.installation }), prepared: answer, preparedFor: preparationHash(pool.provisioner) },
+  );
+  return answer.kind === 'Refusal' ? describeRefusal(answer) : undefined;
+}
+
+async function cleanUp({ cluster, prepared, installation }: PoolUse, context: PoolContext): Promise<void> {
+  const { inventory, pool, signal } = context;
+  // First removes machines of a recovered cluster that have no order, because no later ListRequest has their tags.
+  const left = installation === undefined ? [] : await listOfCluster(pool, { cluster, installation }, signal);
+  const removals = [...new Set((await inventory.pools.withoutReleased(left)).map(({ order }) => order))].map(removalOrder);
+  if (removals.length > 0) return inventory.pools.ensureOrders(pool.name, cluster, removals);
+  // The deletion of the cluster names the machines that this listing finds without an order.
+  await compareWithCloud(context);
+  const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context), shared: prepared?.shared ?? {} };
+  await callProvisioner(pool, { kind: 'CleanUpRequest', ...request }, signal);
+  await inventory.pools.removeUse(pool.name, cluster.uid);
+}
+
+async function create(order: Order, context: PoolContext): Outcome {
+  const { inventory, pool, signal, now } = context;
+  const { cluster, spec, setback } = order;
+  await requireSight(context);
+  const { login, firstHostKey } = await inventory.pools.ensureKeys(order);
+  const answer = await callProvisioner(
+    pool,
+    {
+      kind: 'CreateRequest',
+      ...about(context, { cluster, order }),
+      parameters: spec.parameters,
+      cluster: await describeCluster(cluster, context),
+      shared: (await inventory.pools.findUse(pool.name, cluster.uid))?.prepared?.shared ?? {},
+      order: order.id,
+      role: spec.role,
+      ...defined({ failureDomain: spec.failureDomain, isBehindBastion: order.isBehindBastion || undefined }),
+      userData: renderUserData({ user: pool.user, loginKey: login.publicKey, hostKey: firstHostKey }),
+    },
+    signal,
+  );
+  if (answer.kind === 'Refusal') {
+    await inventory.pools.saveOrder({ ...order, phase: 'undoing', setback: refusedSetback(answer, setback, context) });
+    return describeRefusal(answer);
+  }
+  const { id, address, port = pool.port, providerID } = answer;
+  const machine = { id, address: address.toLowerCase(), port, at: now(), ...defined({ providerID }) };
+  await inventory.pools.saveOrder({ ...order, phase: 'made', machine });
+  return `machine ${id} has the address ${machine.address}`;
+}
+
+/** Waits until a new machine answers, and adds it to the inventory. Gives the machine up if it is unfit or takes too long. */
+async function admit(order: Order, context: PoolContext): Outcome {
+  const { inventory, records, pool, signal, now, pauseMs } = context;
+  const { machine } = order;
+  const { setback: before, ...rest } = order;
+  if (machine === undefined) throw new TypeError(`order ${order.id} is marked as created, but records no machine`);
+  // Skips adding the host if a Machine has already claimed it, which happens if a worker was killed right after adding it.
+  const isClaimed = (await inventory.listOf(order.cluster)).some(({ host }) => host.name === order.id);
+  const { timeoutMs } = pool.provisioner;
+  const attempt = () => admitMachine(context, { pool, order, machine }, signal);
+  let admission = isClaimed ? ({ outcome: 'added' } as const) : await attempt();
+  while (admission.outcome === 'notYet' && now() - machine.at < timeoutMs) {
+    if (await records.isDeleted(order.cluster.uid)) return 'its cluster is deleted';
+    await delay(pauseMs, undefined, { signal });
+    admission = await attempt();
+  }
+  if (admission.outcome === 'added') {
+    await inventory.pools.saveOrder({ ...rest, phase: 'ready' });
+    return inventory.pools.removeKeys(order);
+  }
+  const what = admission.outcome === 'unfit' ? 'cannot be a host' : `was not ready within ${writeSeconds(timeoutMs / 1000)} (timeout)`;
+  const message = `pool ${pool.name}: its new machine ${what}, and is removed: ${admission.reason}`;
+  await inventory.pools.saveOrder({
+    ...order,
+    phase: 'undoing',
+    setback: { ...nextSetback(before, message, now(), now()), isUndone: true },
+  });
+  return message;
+}
+
+async function retire({ setback: _setback, ...order }: Order, { inventory, records }: PoolContext): Promise<void> {
+  if (order.phase === 'ordered') return inventory.pools.removeOrder(order);
+  // Claims the host for its removal, so that no Machine can claim it at the same time.
+  const mayGo = (await records.isDeleted(order.cluster.uid)) || (await inventory.claim(order.id, removalOf(order.cluster)));
+  if (mayGo) await inventory.pools.saveOrder({ ...order, phase: 'leaving' });
+}
+
+async function remove(order: Order, context: PoolContext): Promise<void> {
+  const { inventory, pool, now } = context;
+  const { machine: _machine, ...rest } = order;
+  const since = now();
+  try {
+    await deleteMachine(order, context);
+  } catch (error) {
+    // If the deletion fails, marks the machine as leaving, so that the cluster can order a replacement while Slipway retries.
+    const before = order.phase === 'leaving' ? order.setback : undefined;
+    if (error instanceof ProvisionerError) {
+      await inventory.pools.saveOrder({ ...order, phase: 'leaving', setback: nextSetback(before, error.message, since, now()) });
+    }
+    throw error;
+  }
+  await inventory.forget(order.id, pool.name);
+  await inventory.pools.removeKeys(order);
+  if (order.phase === 'undoing') return inventory.pools.saveOrder({ ...rest, phase: 'ordered' });
+  const { listing } = context.state;
+  if (listing?.unknown.some((each) => each.order === order.id) === true) {
+    await inventory.pools.saveListing(pool.name, { ...listing, at: 0, unknown: listing.unknown.filter((each) => each.order !== order.id) });
+  }
+  await inventory.pools.removeOrder(order);
+}
+
+async function noteFailure(
+  work: Outcome,
+  { now }: PoolContext,
+  before: FailedCall | undefined,
+  save: (setback: FailedCall) => Promise<void>,
+): Outcome {
+  const since = now();
+  try {
+    return await work;
+  } catch (error) {
+    if (error instanceof ProvisionerError) await save(nextSetback(before, error.message, since, now()));
+    throw error;
+  }
+}
+
+function nextSetback(before: FailedCall | undefined, message: string, since: number, at: number): FailedCall {
+  return { at, since, times: (before?.times ?? 0) + 1, message };
+}
+
+function refusedSetback(refusal: ProvisionerRefusal, before: FailedCall | undefined, { pool, now }: PoolContext): FailedCall {
+  return { ...nextSetback(before, `pool ${pool.name}: ${describeRefusal(refusal)}`, now(), now()), isUndone: true };
+}
+
+function describeRefusal({ reason, message }: ProvisionerRefusal): string {
+  return `${reason === 'NoCapacity' ? 'no capacity' : 'quota exceeded'}: ${message}`;
+}
+
+async function describeCluster({ name, uid }: ClusterIdentity, { records }: PoolContext) {
+  const record = await records.load(uid);
+  if (record === undefined) throw new ProvisionerError(`the store has no record of cluster ${name} (UID ${uid})`);
+  const { apiServerPort, podCIDR } = record.desired.network;
+  return { name, uid, apiServerPort, podCIDR };
+}
