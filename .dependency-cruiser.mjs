@@ -4,7 +4,7 @@
  */
 const forbid = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 const only = (folder, allowed) => ({
-  path: `^(?!${[folder, ...allowed].join('|')})(api|domain|workflows|activities|simulator|workers|provisioners|cli|client|config|setup|test|bench)/`,
+  path: `^(?!${[folder, ...allowed].join('|')})(api|domain|stored|workflows|activities|simulator|workers|provisioners|cli|client|config|setup|test|bench)/`,
 });
 
 const packagesBut = (allowed) => ({ path: `node_modules/(?!(${allowed.join('|')})/)` });
@@ -54,6 +54,18 @@ export default {
     },
     forbid('api-stands-alone', 'Manifests know nothing of what is done with them.', { path: '^api/' }, only('api/', [])),
     forbid('domain-is-pure', 'Decisions see api types alone.', { path: '^domain/' }, only('domain/', ['api/'])),
+    forbid(
+      'stored-sees-domain',
+      'Schemas are tied to the types that they store.',
+      { path: '^stored/' },
+      only('stored/', ['domain/', 'api/']),
+    ),
+    forbid(
+      'migrations-stand-alone',
+      'A released migration must not change when other code does.',
+      { path: '^stored/migrations/' },
+      { pathNot: '^stored/migrations/|node_modules/@noble/hashes/' },
+    ),
     // A lint rule allows only imports of types, because dependency-cruiser does not tell types from values here.
     forbid(
       'workflows-see-domain',
@@ -65,7 +77,7 @@ export default {
       'activities-see-domain',
       'Activities do not depend on the workflows that call them.',
       { path: '^activities/' },
-      only('activities/', ['domain/', 'api/', 'simulator/protocol\\.ts']),
+      only('activities/', ['stored/', 'domain/', 'api/', 'simulator/protocol\\.ts']),
     ),
     ...orderOfActivities,
     forbid(
@@ -79,7 +91,7 @@ export default {
       'CLI and client know messages, contracts, the types of workflows and what set-up made; never effects. helm only renders templates.',
       { path: '^(cli|client)/' },
       {
-        path: '^(activities|simulator|workers|setup|test|bench)/|^workflows/(?!contracts/|all\\.ts)',
+        path: '^(activities|stored|simulator|workers|setup|test|bench)/|^workflows/(?!contracts/|all\\.ts)',
         pathNot: '^activities/helm/(run-helm|render-templates)\\.ts',
       },
     ),
@@ -119,7 +131,7 @@ export default {
     forbid(
       'pure-has-no-builtins',
       'Pure code uses no clock, disk or network.',
-      { path: '^(domain|workflows|simulator/rules)/' },
+      { path: '^(domain|stored|workflows|simulator/rules)/' },
       { dependencyTypes: ['core'] },
     ),
     forbid(

@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-const folders = ['activities', 'api', 'config', 'domain', 'simulator', 'workers', 'workflows'];
+const folders = ['activities', 'api', 'config', 'domain', 'simulator', 'stored', 'workers', 'workflows'];
 
 /**
  * Returns whether the worker's code has changed since `time` (epoch milliseconds), for example through `git pull` or an npm install.

@@ -1,0 +1,5 @@
+import { oneShape } from './003-one-shape.ts';
+import type { Migration } from './migration.ts';
+
+/** All migrations, oldest first. */
+export const migrations: readonly Migration[] = [oneShape];
