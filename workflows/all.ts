@@ -37,7 +37,7 @@ export { configureFirewall } from './steps/configure-firewall.ts';
 export { configureLogin } from './steps/configure-login.ts';
 export { issueKubeconfig, revokeKubeconfig } from './requests/kubeconfigs.ts';
 export { deleteCluster, prepareUndo, releaseCluster } from './steps/delete-cluster.ts';
-export { requestDeletion } from './requests/request-deletion.ts';
+export { requestDeletion } from './deletion/request-deletion.ts';
 export { ensureInfrastructure } from './steps/ensure-infrastructure.ts';
 export { initControlPlane } from './steps/init-control-plane.ts';
 export { installAddons } from './steps/install-addons.ts';

@@ -22,6 +22,7 @@ const markSchema = z.object({
   version: z.int(),
   templates: z.record(z.string(), z.string()),
   keys: z.object({ ring: z.number(), seed: z.int() }).exactOptional(),
+  isProtected: z.literal(true).exactOptional(),
 });
 
 /** How long a cluster has to answer. It is short, because a starting worker waits for that. */

@@ -1,3 +1,4 @@
+import { withProtection } from '../../api/annotations.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
@@ -119,7 +120,7 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
         host: allocation.host,
         allocation,
         createdAt: record.createdAt,
-        desired: withPools(record.desired, pools),
+        desired: withPools({ ...record.desired, ...(mark?.isProtected && { metadata: withProtection(record.desired.metadata) }) }, pools),
         revision: Math.max(record.revision, mark?.revision ?? 0),
         ...countersAfterLoss({ ...record, version: Math.max(record.version, mark?.version ?? 0) }, now()),
         machines: record.machines,

@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import { chooseSnapshotMember } from '../../domain/backup/choose-member.ts';
 import type { BackupOrigin, BackupHeader } from '../../domain/backup/backup-manifest.ts';
 import { nextSequence } from '../../domain/backup/backup-order.ts';
-import type { BackupSource } from '../../domain/backup/backup-source.ts';
+import type { BackupSource } from '../../domain/steps/backup-source.ts';
 import type { ListedBackup } from '../../domain/backup/backup-view.ts';
 import { findAhead } from '../../domain/backup/newest-backup.ts';
 import { type SnapshotCandidate, chooseSurvivors } from '../../domain/backup/survivor.ts';

@@ -5,7 +5,7 @@ import type { BackupRetention } from '../../api/backup-schedule.ts';
 import type { BackupFacts } from '../../domain/backup/backup-health.ts';
 import type { BackupKeyView, BackupList, ListedBackup, VerifiedBackup } from '../../domain/backup/backup-view.ts';
 import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
-import { type BackupSource, backupSourceOf } from '../../domain/backup/backup-source.ts';
+import { type BackupSource, backupSourceOf } from '../../domain/steps/backup-source.ts';
 import { findNewest } from '../../domain/backup/newest-backup.ts';
 import { backupsToRemove } from '../../domain/backup/retention.ts';
 import { findLosses } from '../../domain/loss/find-losses.ts';

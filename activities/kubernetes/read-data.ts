@@ -2,6 +2,7 @@ import type { ObjectQuery } from '../../api/cluster-check.ts';
 import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
 import type { KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read/read-claims.ts';
 import { claimOnNodes, dataOf, listVolumes, locateData, trimVolume } from '../../domain/data/locate-data.ts';
+import { foldersOf } from '../../domain/data/pod-folders.ts';
 import { isClaim, splitClaim } from '../../domain/state/machine-data.ts';
 import type { BoundClaim } from '../../domain/data/orphaned-claim.ts';
 import type { HeldData, ObservedVolume } from '../../domain/state/observation.ts';
@@ -26,14 +27,34 @@ export async function list<T, Kept = T>({ workload, access, signal }: Reading, q
 
 const allVolumes = { apiVersion: 'v1', kind: 'PersistentVolume' };
 
-/** Reads which claims have their data on which Nodes. A cluster without such volumes costs one list. */
+/** Number of Nodes above which a list of all Pods takes too long. Slipway then reads only the Namespaces that are labelled for `hostPath`. */
+const MOST_NODES_FOR_ALL_PODS = 100;
+
+/** Reads which claims and Pods have their data on which Nodes. */
 export async function readData(workload: Reader, access: ApiAccess, signal: AbortSignal): Promise<readonly HeldData[]> {
   const reading = { workload, access, signal };
+  const nodes = await workload.readNodes(access, signal);
+  return (await Promise.all([readClaims(reading, nodes), readPodFolders(reading, nodes.length)])).flat();
+}
+
+async function readPodFolders(reading: Reading, nodeCount: number): Promise<readonly HeldData[]> {
+  const pods = { apiVersion: 'v1', kind: 'Pod' };
+  if (nodeCount <= MOST_NODES_FOR_ALL_PODS) return list(reading, pods, foldersOf);
+  const selector = { matchLabels: { 'pod-security.kubernetes.io/enforce': 'privileged' } };
+  const privileged = await list(
+    reading,
+    { apiVersion: 'v1', kind: 'Namespace', selector },
+    ({ metadata }: { metadata: { name: string } }) => [metadata.name],
+  );
+  return (await Promise.all(privileged.map((namespace) => list(reading, { ...pods, namespace }, foldersOf)))).flat();
+}
+
+async function readClaims(reading: Reading, nodes: Awaited<ReturnType<Reader['readNodes']>>): Promise<readonly HeldData[]> {
   const volumes = await list(reading, allVolumes, (volume: KubernetesVolume) =>
     claimOnNodes(volume) === undefined ? [] : [trimVolume(volume)],
   );
   if (volumes.length === 0) return [];
-  const [classes, nodes] = await Promise.all([listClasses(reading), workload.readNodes(access, signal)]);
+  const classes = await listClasses(reading);
   // Pods are read only in the namespaces of claims whose volumes do not say where their data is.
   const namespaces = new Set<string>();
   const noteNamespace = (claim: string): readonly string[] => {

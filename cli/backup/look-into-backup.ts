@@ -46,11 +46,12 @@ async function ask(cluster: string, given: string | undefined, flags: KeyFlag, l
 const textOf = (pages: readonly Uint8Array[]): string => gunzipSync(Buffer.concat(pages)).toString();
 
 export async function openBackup(cluster: string, given: string | undefined, flags: OpenFlags): Promise<void> {
-  if (flags.filename !== undefined)
+  if (flags.filename !== undefined) {
     refuseOverwrite(
       flags.filename,
       isKubeconfigOf((entry) => entry.startsWith(`slipway-${cluster}-backup-`)),
     );
+  }
   const { id, pages } = await ask(cluster, given, flags, { verb: 'open', ttlMs: flags.ttl });
   const { kubeconfig, host, port, until }: OpenBackup = JSON.parse(textOf(pages));
   writeStory(`backup ${id} can be read at 127.0.0.1:${port} on ${host} until ${describeDateTime(until)}`);

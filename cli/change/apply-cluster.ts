@@ -64,8 +64,9 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
     const changesCluster = hasChanges(plan) || agreement.mayLose !== undefined;
     if (changesCluster || inventory.changes.length > 0) {
       writeStory(renderPlan(plan, colorsFor(process.stderr), flags));
-      for (const text of [...inventory.changes, ...settling.changes])
+      for (const text of [...inventory.changes, ...settling.changes]) {
         writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
+      }
       const confirmed = await confirmOrRefuse({
         yes: flags.yes,
         question: 'Apply these changes?',

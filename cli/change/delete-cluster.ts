@@ -59,8 +59,9 @@ async function agree(session: TemporalSession, state: ClusterState, flags: Delet
   const data = namesOf(findLosses({ action: 'delete cluster', ...deletion }).filter(({ kind }) => kind === 'data'));
   const agreement = withoutEmpty({ mayLose: flags.allowDataLoss && data, skipBackup: flags.skipBackup });
   const { action, reasons, next } = decideDeletion(deletion, agreement);
-  if (action === 'refuse')
+  if (action === 'refuse') {
     throw new ConflictError({ what: reasons.join('\n'), where: `cluster ${name}`, unchanged: 'nothing was deleted', next });
+  }
   const text = renderDeletion({ deletion, data, isBackedUp: action === 'back up first' }, flags);
   writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
   const question = `Delete cluster ${name} with its ${counted(existingMachines(state).length, 'Machine')}? It cannot be undone.`;

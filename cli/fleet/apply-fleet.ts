@@ -74,8 +74,9 @@ async function agreeOnPlan(
   if (hash !== undefined || inventory.changes.length > 0) {
     const shown = { ...fleet, plans: members.map((member) => member.plan), hash: hash ?? null };
     writeStory(renderFleetPlan(shown, colorsFor(process.stderr), flags));
-    for (const text of [...inventory.changes, ...settling.changes])
+    for (const text of [...inventory.changes, ...settling.changes]) {
       writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
+    }
     const what = hash === undefined ? 'the inventory would change' : `${where} would change`;
     if (!(await confirmOrRefuse({ yes: flags.yes, question: 'Apply these changes?', what }))) return undefined;
   }

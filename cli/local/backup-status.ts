@@ -5,7 +5,7 @@ import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { BackupReport } from '../../domain/backup/judge-backups.ts';
 import { listWaitingKeyFiles } from '../backup/key-folder.ts';
 import { counted } from '../render/text.ts';
-import type { ComponentStatus } from './status.ts';
+import type { ComponentStatus } from './component-status.ts';
 
 /** Returns the rows of `slipway status` about backups. There are none without a cluster on hosts or in a cloud. */
 export function observeBackupStatus(home: LocalHome, session: TemporalSession): Promise<readonly ComponentStatus[]> {

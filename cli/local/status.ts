@@ -12,26 +12,11 @@ import { counted } from '../render/text.ts';
 import { isInstalled, serviceManager, serviceName } from '../service/service-manager.ts';
 import { terminalReporter } from '../terminal.ts';
 import { observeBackupStatus } from './backup-status.ts';
+import type { ComponentStatus } from './component-status.ts';
 import { otherEngineHere } from './other-engine.ts';
 
 /** Timeout for a worker's status report. It includes the time that the worker may spend waiting for workers on other hosts. */
 const WORKER_TIMEOUT_MS = 12_000;
-
-export type ComponentStatus = {
-  readonly name: string;
-  readonly healthy: boolean;
-  /** State of the component as a short sentence for users. */
-  readonly state: string;
-  /** ID of the process; undefined if `slipway up` did not start it on this host. */
-  readonly pid?: number;
-  readonly address?: string;
-  readonly version?: string;
-  /** When the component was started, in ISO 8601. */
-  readonly startedAt?: string;
-  readonly log?: string;
-  /** Command that mends the component, where its name alone does not tell. */
-  readonly next?: string;
-};
 
 export type LocalStatus = {
   readonly healthy: boolean;

@@ -34,9 +34,10 @@ export function localHome(env: NodeJS.ProcessEnv = process.env): LocalHome {
   };
 }
 
+const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
+
 /** True if SLIPWAY_HOME lies in a folder for temporary files, as that of a test or a trial does. */
 export function isTemporary({ root }: LocalHome): boolean {
-  const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
   return [tmpdir(), '/tmp', '/var/tmp', '/dev/shm'].some((folder) => `${real(root)}/`.startsWith(`${real(folder)}/`));
 }
 

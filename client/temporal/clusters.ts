@@ -1,4 +1,3 @@
-import { WorkflowNotFoundError } from '@temporalio/common';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
@@ -8,7 +7,7 @@ import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messa
 import { ClusterUnreadableError, NotFoundError, onlyFor, CliError, WorkerTooSlowError } from '../errors.ts';
 import { explainFailedQuery, noSingleCluster } from './cluster-failures.ts';
 import { translateFailure } from './failures.ts';
-import { withDeadline, type TemporalSession } from './session.ts';
+import { type TemporalSession } from './session.ts';
 import { queryAttempts, repeatQuery } from './repeat-query.ts';
 
 /**
@@ -108,15 +107,4 @@ function hasOwner({ cluster }: ClusterSummary, { role, name }: Owner): boolean {
   return role === 'control-plane'
     ? cluster.controlPlane.name === name
     : cluster.machineDeployments.some((deployment) => deployment.name === name);
-}
-
-/** Returns whether a cluster of that name is managed. Needs no worker, only Temporal. */
-export async function isManaged(session: TemporalSession, name: string): Promise<boolean> {
-  try {
-    const { status } = await withDeadline(session, () => session.client.getHandle(clusterWorkflowId(name)).describe());
-    return status.name === 'RUNNING';
-  } catch (error) {
-    if (error instanceof WorkflowNotFoundError) return false;
-    throw translateFailure(error, { session });
-  }
 }

@@ -1,3 +1,4 @@
+import { isProtected } from '../../api/annotations.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import type { FoundMachine } from '../recovery/lost-cluster.ts';
@@ -12,6 +13,8 @@ export type ClusterMark = Pick<ClusterState, 'operationCount' | 'revision' | 've
   readonly templates: Readonly<Record<string, string>>;
   /** Which keys the cluster has. Undefined in marks of 0.4.0 and earlier. */
   readonly keys?: KeyAges;
+  /** True if the cluster is protected from deletion, so that an older copy of the store does not end that. */
+  readonly isProtected?: true;
 };
 
 /** `changedAt` of the key ring, and the number of the newest seed for Secrets' keys. Each grows with a rotation, and neither is secret. */
@@ -20,9 +23,15 @@ export type KeyAges = { readonly ring: number; readonly seed: number };
 /** Shortens a Machine's name, because Kubernetes limits the size of annotations. */
 const keyOf = ({ name }: Machine): string => canonicalHash(name).slice(0, 8);
 
-export function markOf({ operationCount, revision, version, machines }: ClusterState): ClusterMark {
+export function markOf({ operationCount, revision, version, machines, desired }: ClusterState): ClusterMark {
   const templates = machines.flatMap((machine) => (machine.template === undefined ? [] : [[keyOf(machine), machine.template] as const]));
-  return { operationCount, revision, version, templates: Object.fromEntries(templates) };
+  return {
+    operationCount,
+    revision,
+    version,
+    templates: Object.fromEntries(templates),
+    ...(isProtected(desired.metadata) && { isProtected: true }),
+  };
 }
 
 /** Returns a text that differs between two states if the later one needs a new mark. Health reports and notices need none. */

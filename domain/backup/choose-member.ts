@@ -1,7 +1,5 @@
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { describeMember, isMemberOf, type EtcdMember } from '../quorum/etcd-member.ts';
-import type { Step } from '../state/step.ts';
-import { draining } from '../steps/step-kinds.ts';
 
 export type SnapshotMachine = Pick<Machine, 'name' | 'address' | 'role' | 'phase' | 'deletion'>;
 
@@ -43,11 +41,4 @@ function refusalOf(machine: SnapshotMachine, member: EtcdMember | undefined, lea
   if (member.learner) return 'has an etcd member that does not vote yet';
   if (!member.healthy) return `does not answer (${describeMember(member)})`;
   return (member.alarms ?? []).includes('CORRUPT') ? 'has data that etcd reports as corrupt' : undefined;
-}
-
-/** Returns the Machines whose etcd member a running step removes or may reboot. */
-export function leavingMachines(steps: readonly Pick<Step, 'kind' | 'state' | 'machine'>[]): readonly string[] {
-  return steps.flatMap(({ kind, state, machine }) =>
-    draining.includes(kind) && state === 'Running' && machine !== undefined ? [machine] : [],
-  );
 }

@@ -3,7 +3,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { touches } from './change-cluster.ts';
 import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
 import type { UndoTarget } from './undo.ts';
-import { withEarlierTemplate } from '../rollout/undo-template.ts';
+import { withEarlierTemplate } from './undo-template.ts';
 
 /**
  * An accepted specification that `undo` can return to, with who applied it, when (epoch milliseconds, workflow time)

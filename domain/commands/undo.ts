@@ -4,7 +4,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { checkSkew } from '../../api/validation/versions.ts';
 import { pauseReasons } from '../state/pause-cluster.ts';
 import { noWayBack } from '../rollout/point-of-no-return.ts';
-import { withEarlierTemplate } from '../rollout/undo-template.ts';
+import { withEarlierTemplate } from './undo-template.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { describeOwner, findDesired, ownersIn, type Owner } from '../state/owner.ts';
 import { mayReach, mayRoll } from './check-rollout.ts';

@@ -1,10 +1,10 @@
-import type { RecoverySurvey } from '../recovery/decide-recovery.ts';
 import { claimsOf, dataOn, unreadVolumes } from '../state/machine-data.ts';
+import type { HeldData } from '../state/observation.ts';
 import type { Loss } from './loss.ts';
 
 /** A recovery, which deletes or wipes the Machines named in `removed`. */
 export type RecoveryRemovals = {
-  readonly survey: Pick<RecoverySurvey, 'kubelets' | 'data'>;
+  readonly survey: { readonly kubelets?: Readonly<Record<string, string>>; readonly data?: readonly HeldData[] };
   readonly removed: readonly string[];
   /** True if these include all control planes that run, so that no backup of the present state can follow. */
   readonly takesEtcd?: boolean;

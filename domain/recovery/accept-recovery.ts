@@ -18,7 +18,7 @@ import { type Restorable, restoredSpecification } from './restorable.ts';
 import { webhooksNote } from './webhooks/put-back.ts';
 import { rememberParts } from '../rollout/template-parts.ts';
 import { keysAfterRestore } from '../rollout/rotate-keys.ts';
-import { rememberClaims } from './former-claims.ts';
+import { rememberClaims } from '../state/former-claims.ts';
 import { atNewEndpoint } from './moved-hosts.ts';
 
 type ChangeRequest = { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };

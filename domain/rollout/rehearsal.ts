@@ -36,4 +36,4 @@ export type Rehearsal = { readonly version: string } & (
   | { readonly notPossible: string }
 );
 
-export const warnOfNoRehearsal = (obstacle: string): string => `the upgrade goes on without a rehearsal, because ${obstacle}`;
+export const warnOfNoRehearsal = (obstacle: string): string => `the upgrade will be Blocked at its rehearsal, because ${obstacle}`;

@@ -1,4 +1,4 @@
-import { forgetRestoredClaims } from '../recovery/former-claims.ts';
+import { forgetRestoredClaims } from '../state/former-claims.ts';
 import type { HeldData } from '../state/observation.ts';
 import { recordWebhooksAside } from '../recovery/webhooks/put-back.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

@@ -13,7 +13,7 @@ import { defined } from '../../api/defined.ts';
 import type { SnapshotTask, UploadTask } from '../../activities/entry/backup-activities.ts';
 import type { createBackupRequestActivities } from '../../activities/entry/backup-request-activities.ts';
 import { isBackupId, makeBackupId } from '../../domain/backup/backup-id.ts';
-import type { BackupSource } from '../../domain/backup/backup-source.ts';
+import type { BackupSource } from '../../domain/steps/backup-source.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { RecoveryBackupResult } from '../../domain/recovery/safety-backup.ts';
 import type { PhaseRecord } from '../../domain/state/step.ts';

@@ -1,6 +1,6 @@
-import { ApplicationFailure } from '@temporalio/workflow';
 import { cancelAll } from '../../domain/commands/cancel.ts';
-import type { Accepted, CommandAccepted, RefusalType } from '../../domain/commands/command.ts';
+import type { Accepted, CommandAccepted } from '../../domain/commands/command.ts';
+import { refusal } from '../contracts/refusal.ts';
 import { decide, type CommandName, type Requests } from '../../domain/commands/commands.ts';
 import { upgradeState } from '../../domain/recovery/upgrade-state.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
@@ -73,9 +73,4 @@ export class ClusterInbox {
     this.commands += 1;
     if (this.#state !== undefined) this.update(cancelAll);
   }
-}
-
-/** Returns the error that refuses an update or a recovery. The CLI derives its exit code from the type. */
-export function refusal(type: RefusalType, reasons: readonly string[], next?: readonly string[]): ApplicationFailure {
-  return ApplicationFailure.create({ type, message: reasons.join('\n'), nonRetryable: true, ...(next && { details: [{ next }] }) });
 }

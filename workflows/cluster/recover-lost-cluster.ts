@@ -1,7 +1,7 @@
 import { proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { createSeedActivities } from '../../activities/entry/seed-activities.ts';
-import { backupSourceOf } from '../../domain/backup/backup-source.ts';
+import { backupSourceOf } from '../../domain/steps/backup-source.ts';
 import { refuseLosses } from '../../domain/commands/recover.ts';
 import { unreadVolumes } from '../../domain/state/machine-data.ts';
 import { decideOverwrite } from '../../domain/recovery/safety-backup.ts';
@@ -13,7 +13,7 @@ import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { backupForRecovery } from '../backup/backup-cluster.ts';
 import { transfer } from '../contracts/activity-options.ts';
 import type { RecoverLostInput, RecoveryBegun } from '../contracts/backup-contracts.ts';
-import { refusal } from './cluster-inbox.ts';
+import { refusal } from '../contracts/refusal.ts';
 import { startCluster } from './start-cluster.ts';
 import { surveyRecovery } from './survey-recovery.ts';
 

@@ -2,9 +2,10 @@ import { CancellationScope, isCancellation, proxyActivities } from '@temporalio/
 import type { HostActivities } from '../../activities/all.ts';
 import type { createCommandActivities } from '../../activities/entry/command-activities.ts';
 import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
+import type { createRecoveryRequestActivities } from '../../activities/entry/recovery-request-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
-import { backupSourceOf } from '../../domain/backup/backup-source.ts';
+import { backupSourceOf } from '../../domain/steps/backup-source.ts';
 import { pauseMinutes } from '../../domain/kubeadm/stop-control-plane.ts';
 import { toRestorable } from '../../domain/recovery/checked-backup.ts';
 import { apiAnswers, decideOverwrite, whyIncomplete } from '../../domain/recovery/safety-backup.ts';
@@ -12,16 +13,16 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { isRecovering } from '../../domain/state/recovery.ts';
 import { backupForRecovery } from '../backup/backup-cluster.ts';
-import { persistent, quick, remote } from '../contracts/activity-options.ts';
+import { persistent, quick, remote, transferOnce } from '../contracts/activity-options.ts';
 import type { RecoverManagedInput, RecoveryBegun } from '../contracts/backup-contracts.ts';
 import { hostTaskQueue } from '../contracts/contracts.ts';
 import { toEvidence } from '../details/evidence.ts';
-import { checkBackup } from '../requests/requests.ts';
-import { refusal } from './cluster-inbox.ts';
+import { refusal } from '../contracts/refusal.ts';
 import { surveyRecovery } from './survey-recovery.ts';
 
 type Commands = ReturnType<typeof createCommandActivities>;
 const { lookUpCluster } = proxyActivities<ReturnType<typeof createPlanActivities>>(persistent);
+const { checkBackup } = proxyActivities<ReturnType<typeof createRecoveryRequestActivities>>(transferOnce);
 const sending = { ...quick, summary: 'send the recovery' };
 
 /**

@@ -9,7 +9,7 @@ import { recoveredCluster } from '../../domain/recovery/recovered-cluster.ts';
 import { persistent, transfer } from '../contracts/activity-options.ts';
 import type { RecoverOntoInput, RecoveryBegun } from '../contracts/backup-contracts.ts';
 import { onHost } from '../contracts/host-activities.ts';
-import { refusal } from './cluster-inbox.ts';
+import { refusal } from '../contracts/refusal.ts';
 import { startCluster } from './start-cluster.ts';
 
 type Activities = ReturnType<typeof createRecoverOntoActivities>;

@@ -2,7 +2,7 @@ import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
 import { ParentClosePolicy, startChild } from '@temporalio/workflow';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { clusterWorkflow } from './cluster.ts';
-import { refusal } from './cluster-inbox.ts';
+import { refusal } from '../contracts/refusal.ts';
 import { plain } from '../details/markdown.ts';
 import { clusterWorkflowId } from '../contracts/messages.ts';
 import { clusterNameKey } from '../contracts/search-attributes.ts';

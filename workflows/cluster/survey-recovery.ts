@@ -12,7 +12,7 @@ import type { Recovery } from '../../domain/state/recovery.ts';
 import { once } from '../contracts/activity-options.ts';
 import { hostsOf } from '../contracts/facts-request.ts';
 import { toEvidence } from '../details/evidence.ts';
-import { refusal } from './cluster-inbox.ts';
+import { refusal } from '../contracts/refusal.ts';
 import type { NewAddresses } from '../../domain/recovery/moved-hosts.ts';
 
 type Activities = ReturnType<typeof createSurveyActivities> & ReturnType<typeof createPlanActivities>;

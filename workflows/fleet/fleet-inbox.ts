@@ -3,7 +3,7 @@ import type { createFleetActivities } from '../../activities/entry/fleet-activit
 import { fleetCommands, type FleetCommand, type FleetRequests } from '../../domain/fleet/fleet-commands.ts';
 import type { FleetState } from '../../domain/fleet/fleet-state.ts';
 import { viewFleet } from '../../domain/fleet/view-fleet.ts';
-import { refusal } from '../cluster/cluster-inbox.ts';
+import { refusal } from '../contracts/refusal.ts';
 import { persistent } from '../contracts/activity-options.ts';
 import { fleetQuery, fleetUpdate, type FleetAnswer } from '../contracts/messages.ts';
 

@@ -4,7 +4,7 @@ import { defined } from '../../api/defined.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { describeReleaseData, describeReleaseWarnings } from '../../domain/helm/release-preview.ts';
 import { listLosses } from '../../domain/plan/cluster-plan.ts';
-import { refusal } from '../cluster/cluster-inbox.ts';
+import { refusal } from '../contracts/refusal.ts';
 import { quick } from '../contracts/activity-options.ts';
 import type { ApplyInput, ApplyResult } from '../contracts/request-contracts.ts';
 import { planCluster } from './plan-cluster.ts';

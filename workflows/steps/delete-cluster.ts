@@ -5,7 +5,7 @@ import { automatic } from '../../domain/state/operation.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
 import { toEvidence } from '../details/evidence.ts';
-import { prepareDeletion } from '../requests/request-deletion.ts';
+import { prepareDeletion } from '../deletion/request-deletion.ts';
 import type { RunOf } from './perform-step.ts';
 import { clusterScope } from './step-context.ts';
 import { runStep } from './step-run.ts';

@@ -1,9 +1,9 @@
+import { ApplicationFailure } from '@temporalio/workflow';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
 import { backupCluster } from '../backup/backup-cluster.ts';
 import { runStep } from './step-run.ts';
 import { rehearseOn } from '../backup/rehearse.ts';
-import { warnOfNoRehearsal } from '../../domain/rollout/rehearsal.ts';
 
 /**
  * Takes a backup before the first control-plane Machine is replaced or upgraded, because an upgrade can pass a point
@@ -16,8 +16,16 @@ export async function takeBackup(input: StepInput<'TakeBackup'>): Promise<StepRe
     const taken = await run.skippable('backup', () => backupCluster({ cluster, uid, origin: 'manual', actor: 'slipway', reason }));
     if (taken === undefined) return {};
     const [backup, { rehearse: version, desired, host }] = [taken.backup.id, input];
-    const rehearsal = version && (await run.skippable('rehearsal', () => rehearseOn(host, { backup, version, desired })));
-    if (rehearsal) run.warn('notPossible' in rehearsal ? [warnOfNoRehearsal(rehearsal.notPossible)] : rehearsal.unread);
+    if (version === undefined) return { backup };
+    const unread = await run.skippable('rehearsal', async () => {
+      const rehearsal = await rehearseOn(host, { backup, version, desired });
+      if ('unread' in rehearsal) return rehearsal.unread;
+      throw ApplicationFailure.nonRetryable(
+        `the upgrade cannot be rehearsed, because ${rehearsal.notPossible}`,
+        'RehearsalNotPossibleError',
+      );
+    });
+    run.warn(unread ?? []);
     return { backup };
   });
 }

@@ -61,7 +61,8 @@ test('a log is saved whole, in order and encrypted, also after an interrupted at
   host.cutAfter = Infinity;
   expect(await save()).toEqual({ warnings: [] });
   await keys.rotate();
-  const [{ pages = [] } = {}, ...others] = await list();
+  const [saved, ...others] = await list();
+  const pages = saved?.pages ?? [];
   expect([pages.length > 1, others, existsSync(mark)]).toEqual([true, [], true]);
   expect(gunzipSync(Buffer.concat(await Promise.all(pages.map(read)))).toString()).toBe(texts.join(''));
   const stored = Buffer.from(readFileSync(join(destination.location, pages[0] ?? ''), 'utf8'), 'base64');

@@ -36,7 +36,7 @@ async function setUp() {
     faults,
     names: machines.map(({ name }) => name),
     copy: () => run(() => copyNewestBackup({ cluster: demo })),
-    async heldBy(machine = '') {
+    heldBy: async (machine = '') => {
       const catalog = createBackupCatalog(createDirectoryDestination({ path: join(backups.folder, machine), create: false }));
       return (await catalog.list(demo, new AbortController().signal)).backups.map(({ id }) => id);
     },

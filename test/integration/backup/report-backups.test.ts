@@ -28,13 +28,15 @@ async function setUp() {
   const backups = await openBackups();
   await backups.keys.import([key], 'tester');
   const report = (state: ClusterState) =>
-    run(createBackupReportActivities({ ...backups, now: Date.now, records: { list: async () => [recordOf(state)] } }).reportBackups);
+    run(() =>
+      createBackupReportActivities({ ...backups, now: Date.now, records: { list: async () => [recordOf(state)] } }).reportBackups(),
+    );
   return {
     ...backups,
     report,
     judge: async (state: ClusterState) =>
       (await report(state)).findings.map(({ reason, isUsable }) => `${reason}${isUsable ? ', usable' : ''}`),
-    backUp(minutesAgo: number, withKey = key) {
+    backUp: (minutesAgo: number, withKey = key) => {
       const at = Date.now() - minutesAgo * 60_000;
       return backups.put(withKey, makeBackupId({ at, random: 'abcdef12-3456' }), at);
     },

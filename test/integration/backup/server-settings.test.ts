@@ -47,7 +47,7 @@ test('too little disk and an unknown version are found before anything starts', 
   expect(await findObstacle({ toolsOf: serverTools }, 'v1.99.0')).toContain('no programs');
 });
 
-test("a rehearsal that the worker's host cannot run is no failure", async () => {
+test("a rehearsal that the worker's host cannot run says what it lacks", async () => {
   const opened = await openBackups();
   await opened.put(await opened.keys.ensureCurrent(), sampleId);
   const activities = createRehearsalActivities({ ...opened, secrets: { resolveSecret: async () => '' }, toolsOf: serverTools });

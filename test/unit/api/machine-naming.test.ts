@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { nameMissingMachines } from '../../../domain/plan/name-machines.ts';
 import { nameProblems, renameCluster } from '../../../domain/recovery/rename-cluster.ts';
-import { withEarlierTemplate } from '../../../domain/rollout/undo-template.ts';
+import { withEarlierTemplate } from '../../../domain/commands/undo-template.ts';
 import { rolloutId } from '../../../domain/rollout/wanted-templates.ts';
 import { hasGeneratedName } from '../../../domain/state/machine.ts';
 import { clusterOf, parseFields, problemsIn } from './support/parse-good.ts';

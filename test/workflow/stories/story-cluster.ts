@@ -182,8 +182,9 @@ export class StoryCluster {
     const named = /^(?:delete machine|remediate|breakfix \w+) (\S+)/.exec(command)?.[1];
     if (named !== undefined) judge.excuse(named);
     if (named !== undefined && command.includes('--allow-data-loss')) this.belongings.giveUp(named);
-    if (/^(?:apply|recover|delete cluster).*--allow-data-loss/.test(command))
+    if (/^(?:apply|recover|delete cluster).*--allow-data-loss/.test(command)) {
       for (const machine of withData(this.simulated)) this.belongings.giveUp(machine);
+    }
     if (command.endsWith('deletion-protection-')) this.belongings.isProtected = false;
     if (/^(?:apply|rollout)/.test(command)) judge.allowCanaries();
     if (command.startsWith('recover')) judge.beginRecovery();

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { chooseSnapshotMember, leavingMachines, type SnapshotMachine } from '../../../../domain/backup/choose-member.ts';
+import { chooseSnapshotMember, type SnapshotMachine } from '../../../../domain/backup/choose-member.ts';
+import { leavingMachines } from '../../../../domain/steps/backup-source.ts';
 import type { EtcdMember } from '../../../../domain/quorum/etcd-member.ts';
 
 const machine = (name: string, more: Partial<SnapshotMachine> = {}): SnapshotMachine => ({

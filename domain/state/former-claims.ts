@@ -1,7 +1,7 @@
-import type { ClusterState } from '../state/cluster-state.ts';
-import { claimsOf } from '../state/machine-data.ts';
-import type { Machine } from '../state/machine.ts';
-import type { HeldData } from '../state/observation.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { claimsOf } from './machine-data.ts';
+import type { Machine } from './machine.ts';
+import type { HeldData } from './observation.ts';
 
 /**
  * A restore makes the API forget the volumes that are newer than the backup, but their files stay. Each Machine remembers them, because

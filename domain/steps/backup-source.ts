@@ -5,7 +5,8 @@ import { lostMachines } from '../state/lost-machines.ts';
 import { type Machine, controlPlanesOf } from '../state/machine.ts';
 import { hasRank } from '../state/operation-kinds.ts';
 import { servingHost } from '../state/serving-host.ts';
-import { leavingMachines } from './choose-member.ts';
+import type { Step } from '../state/step.ts';
+import { draining } from './step-kinds.ts';
 
 /** The cluster to back up, as its workflow describes it now. */
 export type BackupSource = {
@@ -36,4 +37,11 @@ export function backupSourceOf(state: ClusterState): BackupSource {
     ...defined({ recoveredAt: operations.findLast((operation) => hasRank(operation, 'recovery'))?.startedAt }),
     files: ['/etc/kubernetes', ...files.map(({ path }) => path).filter((path) => !path.startsWith('/etc/kubernetes/'))],
   };
+}
+
+/** Returns the Machines whose etcd member a running step removes or may reboot. */
+export function leavingMachines(steps: readonly Pick<Step, 'kind' | 'state' | 'machine'>[]): readonly string[] {
+  return steps.flatMap(({ kind, state, machine }) =>
+    draining.includes(kind) && state === 'Running' && machine !== undefined ? [machine] : [],
+  );
 }

@@ -15,7 +15,7 @@ import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 import { unknownObservation } from '../../domain/state/observation.ts';
 import { backupCluster } from '../backup/backup-cluster.ts';
-import { refusal } from '../cluster/cluster-inbox.ts';
+import { refusal } from '../contracts/refusal.ts';
 import { interactive, quick, remote } from '../contracts/activity-options.ts';
 import { controlTaskQueue as taskQueue, hostTaskQueue } from '../contracts/contracts.ts';
 import { toEvidence } from '../details/evidence.ts';
