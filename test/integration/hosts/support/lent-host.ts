@@ -7,6 +7,7 @@ import { fakePrograms } from '../../../fake-programs.ts';
 import { serverOfTest } from '../../ssh/connect.ts';
 import type { InProcessServer, KeyPair } from '../../ssh/in-process-server.ts';
 import { temporaryDirectory } from '../../store/temporary-directory.ts';
+import { factsOf } from './host-facts.ts';
 
 export type LentHost = Pick<InProcessServer, 'hostKey' | 'clientKey'> & {
   readonly port: number;
@@ -22,26 +23,6 @@ export type LentHost = Pick<InProcessServer, 'hostKey' | 'clientKey'> & {
   readonly cleaned: () => Promise<number>;
 };
 
-const usual = {
-  'kernel-name': 'Linux',
-  'system-id': 'debian',
-  'system-version': '12',
-  'system-name': 'Debian GNU/Linux 12 (bookworm)',
-  systemd: 'yes',
-  architecture: process.arch === 'arm64' ? 'aarch64' : 'x86_64',
-  kernel: '6.1.0-32-amd64',
-  cpus: '4',
-  'memory-kib': '8388608',
-  'swap-kib': '0',
-  'disk-kib': '52428800',
-  'run-kib': '1048576',
-  'cgroup-version': '2',
-  'cgroup-controllers': 'cpuset cpu io memory hugetlb pids rdma misc',
-  forwarding: '1',
-  'host-name': 'rack',
-  'host-name-resolves': 'yes',
-};
-
 let made = 0;
 
 /**
@@ -54,11 +35,7 @@ export async function lendHost({
   forwards,
 }: { readonly hostKey?: KeyPair; readonly authorizedKey?: string; readonly forwards?: string } = {}): Promise<LentHost> {
   made += 1;
-  const own = {
-    'machine-id': String(made).padStart(32, '0'),
-    link: `2: eth0 inet 192.0.2.${made}/24 scope global eth0`,
-    'default-route': `198.51.100.1 via 192.0.2.254 dev eth0 src 192.0.2.${made}`,
-  };
+  const number = made;
   const folder = await temporaryDirectory();
   const [facts, cleans, busy] = [join(folder, 'facts'), join(folder, 'cleans'), join(folder, 'busy')];
   await writeFile(cleans, '');
@@ -66,13 +43,7 @@ export async function lendHost({
 *'${cleanMark}'*) echo done >>'${cleans}'; while [ -e '${busy}' ]; do sleep 0.1; done; echo '${cleanMark}' ;;
 *) cat '${facts}'; echo "clock=$(date +%s.%N)" ;;
 esac`;
-  const become = (change: Readonly<Record<string, string>>): Promise<void> =>
-    writeFile(
-      facts,
-      Object.entries({ ...usual, ...own, ...change })
-        .map(([name, value]) => `${name}=${value}\n`)
-        .join(''),
-    );
+  const become = (change: Readonly<Record<string, string>>): Promise<void> => writeFile(facts, factsOf(number, change));
   await become({});
   const server = await serverOfTest({
     user: 'admin',
