@@ -32,11 +32,6 @@ export const variables = /** @type {const} */ ({
     default: '',
     meaning: '`1`: the first cluster on hosts or in a cloud installs no service; `slipway up --service` still does',
   },
-  SLIPWAY_CALL_STACKS: {
-    for: 'this host',
-    default: '',
-    meaning: "has no effect, because Temporal's Web UI always shows call stacks",
-  },
   SLIPWAY_TEMPORAL_TOKEN_FILE: {
     for: 'commands and the worker',
     default: '',

@@ -21,13 +21,19 @@ import { spawnSetup } from './local/spawn-setup.ts';
 import type { Accepted, ApplyOptions, Slipway } from './slipway.d.ts';
 import { fetchCluster, findCluster } from './temporal/clusters.ts';
 import { hasWorker } from './temporal/run-workflow.ts';
+import { requireSameVersion } from './temporal/same-version.ts';
 import { openSession, type TemporalSession, closeSession } from './temporal/session.ts';
 import { resolveTarget } from './temporal/target.ts';
 
 export async function connect(): Promise<Slipway> {
   const oldNode = describeOldNode();
   if (oldNode !== undefined) throw new SetupError({ what: oldNode });
-  return createClient(await openSession(resolveTarget()));
+  const session = await openSession(resolveTarget());
+  await requireSameVersion(session).catch(async (error: unknown) => {
+    await closeSession(session);
+    throw error;
+  });
+  return createClient(session);
 }
 
 export function createClient(session: TemporalSession): Slipway {

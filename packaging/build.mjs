@@ -38,8 +38,6 @@ writeFileSync(program, "import '../commands/main.mjs';\n");
 const worker = join(dist, 'workers', 'main.js');
 await bundleWorker({ program: worker, to: join(dist, 'worker') });
 writeFileSync(worker, "import '../worker/main.mjs';\n");
-// The systemd unit of 0.3.0, which users have copied, imports this file.
-writeFileSync(join(dist, 'workers', 'no-call-stacks.mjs'), '');
 
 const bundler = [join(root, 'packaging', 'workflow-code.mjs'), join(dist, 'workflows', 'all.js')];
 writeFileSync(join(dist, 'workflow-bundle.js'), execFileSync(process.execPath, bundler, { maxBuffer: Infinity }));

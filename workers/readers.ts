@@ -1,10 +1,14 @@
 import type { WorkflowClient } from '@temporalio/client';
 import type { InjectedSinks } from '@temporalio/worker';
+import packageJson from '../package.json' with { type: 'json' };
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { readersWorkflowId, readWorkflowId, type ReaderSinks } from '../workflows/contracts/reads.ts';
 import { startUnlisted } from '../workflows/contracts/search-attributes.ts';
 
-/** Starts the workflow that receives the queries of read-only users, unless it is already running (ADR 30). */
+/**
+ * Starts the workflow that receives the queries of read-only users, unless it is already running (ADR 30).
+ * Commands read the installation's version from it.
+ */
 export async function acceptReaders(client: WorkflowClient): Promise<void> {
   await startUnlisted((typedSearchAttributes) =>
     client.start(workflowTypes.acceptReaders, {
@@ -12,6 +16,7 @@ export async function acceptReaders(client: WorkflowClient): Promise<void> {
       taskQueue: controlTaskQueue,
       workflowIdConflictPolicy: 'USE_EXISTING',
       typedSearchAttributes,
+      memo: { version: packageJson.version },
       staticSummary: 'accepts the requests of read-only users',
     }),
   );

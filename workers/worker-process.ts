@@ -18,7 +18,6 @@ import { countClusters } from './metrics.ts';
 import { readerSinks } from './readers.ts';
 import { keepRotatingLogs } from './rotate-logs.ts';
 import { slipwayHome } from '../config/tool-paths.mjs';
-import { refuseOlderCommands } from './refuse-older-commands.ts';
 import { runWorkers, stopWorkers } from './run-workers.ts';
 import { connectTemporal } from './temporal-link.ts';
 import { untilGone } from './until-gone.ts';
@@ -102,7 +101,6 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const continuing = keepContinuing(signal, inRound);
   const tending = activities.maintainHosts(signal);
   const rotating = keepRotatingLogs(join(slipwayHome(env), 'logs'), { signal, failed: warnOf('a log could not be rotated') });
-  const refusing = refuseOlderCommands(client, { signal, failed: warnOf('commands of older versions cannot be told to upgrade') });
   const workers = [control, ...host];
   const keeping = config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal }) : undefined;
   process.stdout.write(`worker ready: ${config.identity}, store ${store.id}, host ${config.host}\n`);
@@ -111,7 +109,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   await runWorkers(workers).finally(() => stopped.abort());
   alerts?.close();
   alerts?.closeAllConnections();
-  await Promise.all([counting, watching, continuing, tending, rotating, refusing, keeping, renewing, ...listening]);
+  await Promise.all([counting, watching, continuing, tending, rotating, keeping, renewing, ...listening]);
   await activities.close();
   await temporal.close();
 }

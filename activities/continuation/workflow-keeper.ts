@@ -40,8 +40,6 @@ export type WorkflowKeeper = ReturnType<typeof createWorkflowKeeper>;
 
 const everyMs = 10_000;
 const sideBySide = 20;
-/** How long an older worker may work on a request of an older command before the request is taken over or ended. */
-const olderRequestMs = 60_000;
 const never = new AbortController().signal;
 
 /**
@@ -153,11 +151,11 @@ export function createWorkflowKeeper(deps: Deps) {
       });
     await attendEach(clusters, workflow.idOf, attendCluster);
     await attendEach(fleetNames, fleets.workflow.idOf, (name) => attend(fleets.workflow.idOf(name), () => continueFleet(fleets, name)));
-    const others = open.filter(({ generation, type, startedAt, workflowId }) => {
+    const others = open.filter(({ generation, type, workflowId }) => {
       // `continueCluster` ends older steps. This round ends only those that are left after their cluster was taken over.
       const isStepOfOlderCluster = workflow.steps.includes(type) && !current.has(workflowId.split('/', 2).join('/'));
       const isOwn = type === workflow.type || type === fleets.workflow.type || isStepOfOlderCluster;
-      return generation === 'older' && !isOwn && (!wasSure || deps.now() - startedAt > olderRequestMs || failed.has(workflowId));
+      return generation === 'older' && !isOwn;
     });
     await inBatches(others, sideBySide, (run) => attend(run.workflowId, () => takeOver(run)).catch(noteFailure(run.workflowId)));
     seen = new Map(stored.map(({ identity, version }) => [identity.uid, version]));

@@ -8,7 +8,7 @@ const dropNulls = (fields: z.ZodRawShape) => (value: unknown) =>
     ? Object.fromEntries(Object.entries(value).filter(([key, field]) => field !== null || !Object.hasOwn(fields, key)))
     : value;
 
-/** Schemas of unsupported and deprecated fields, which "did you mean" hints must not suggest. */
+/** Schemas of unsupported fields, which "did you mean" hints must not suggest. */
 const notSuggested = new WeakSet<object>();
 
 /**
@@ -113,13 +113,6 @@ export const notSupported = (message: string, expected: string) => {
     .meta({ description: `Refused: ${message}; ${expected}`, doNotSuggest: true });
   notSuggested.add(schema);
   return schema;
-};
-
-/** Schema of a field under its older name. Manifests may still use it; messages suggest the new name. */
-export const olderName = <Schema extends z.ZodType>(schema: Schema, name: string): Schema => {
-  const older = schema.meta({ description: `Older name of \`${name}\`.`, deprecated: true });
-  notSuggested.add(older);
-  return older;
 };
 
 /** Schema of a field that only an API server writes. saved-objects.ts removes such fields before a document is checked. */

@@ -4,7 +4,7 @@ import { REMEDIATION_ACTIONS } from '../remediation.ts';
 import { checkDuration } from '../validation/durations.ts';
 import { checkSignal, checkTaint, normalizeSignal } from '../validation/signals.ts';
 import { missing, type Wrong } from '../validation/wrong.ts';
-import { addWrong, list, object, olderName, text } from './fields.ts';
+import { addWrong, list, notSupported, object, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
 import { taintFields } from './node-registration.ts';
 import { problemDetector } from './problem-detector.ts';
@@ -26,34 +26,28 @@ const rule = object({
     .describe(
       'A condition of a Node with its status (`Ready=Unknown`; `=True` may be left out), `MachineStopped`, `MachineGone`, `NodeGone`, `APIServerDown`, `LivenessProbeFailed`, or an alert of Prometheus (`alert/KubeNodeNotReady`).',
     ),
-  // A remediation rule needs `action` or its older name `rung`. Both are optional here, because a later check requires one of them.
+  // Optional here, so that a later check can list the actions in its error.
   action: ACTIONS.optional().describe('What Slipway tries first; `ignore`: nothing.'),
-  rung: olderName(ACTIONS.optional(), 'action'),
+  rung: notSupported('is now called action', 'write action in its place'),
   after: text(checkDuration).optional().meta({ description: 'How long the signal must last before the action begins.', default: '0s' }),
   taint: object(taintFields)
     .superRefine(({ key }, context) => addWrong(context, ['key'], checkTaint(key)))
     .optional()
     .describe('Taint that the Node has while the signal lasts.'),
 })
-  .transform(({ action, rung, ...others }, context) => {
+  .transform(({ action, rung: _refused, ...others }, context) => {
     const refuse = (wrong: Wrong): never => {
-      addWrong(context, [rung === undefined ? 'action' : 'rung'], wrong);
+      addWrong(context, ['action'], wrong);
       return z.NEVER;
     };
-    const wanted = action ?? rung;
-    if (wanted === undefined) {
-      return refuse(missing('add it: "restart", "reprovision", "breakfix" or "ignore"'));
-    }
-    if (action !== undefined && rung !== undefined) {
-      return refuse({ message: 'is the older name of action, and this rule has both', expected: 'leave it out' });
-    }
-    const message = wanted === 'restart' ? NOT_RESTARTED[others.signal] : undefined;
+    if (action === undefined) return refuse(missing('add it: "restart", "reprovision", "breakfix" or "ignore"'));
+    const message = action === 'restart' ? NOT_RESTARTED[others.signal] : undefined;
     if (message !== undefined) {
       return refuse({ reason: 'Unsupported value', message, expected: 'use "reprovision", "breakfix" or "ignore"' });
     }
-    return { ...others, action: wanted };
+    return { ...others, action };
   })
-  .meta({ anyOf: ['action', 'rung'].map((name) => ({ type: 'object', required: [name] })) });
+  .meta({ allOf: [{ type: 'object', required: ['action'] }] });
 
 type Tainting = { readonly taint?: { readonly key: string; readonly value?: string | undefined; readonly effect: string } | undefined };
 

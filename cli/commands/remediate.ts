@@ -8,7 +8,7 @@ import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
 import { findMachineCluster } from '../machine/machine-reference.ts';
 import { withTemporal } from '../with-temporal.ts';
 
-type RemediateFlags = FollowFlags & { readonly action?: RemediationAction; readonly rung?: RemediationAction; readonly cluster?: string };
+type RemediateFlags = FollowFlags & { readonly action?: RemediationAction; readonly cluster?: string };
 
 export function register(command: Command): void {
   addFollowFlags(command)
@@ -23,15 +23,13 @@ export function register(command: Command): void {
     .addOption(
       new Option('--action <action>', 'action to begin with (default: the next one that has not been tried)').choices(REMEDIATION_ACTIONS),
     )
-    // --rung is the older name of --action.
-    .addOption(new Option('--rung <action>').choices(REMEDIATION_ACTIONS).conflicts('action').hideHelp())
     .option(...reasonFlag)
     .option('--cluster <name>', 'the cluster of the machine')
-    .action(async (args: readonly string[], { action, rung = action, cluster: of, ...flags }: RemediateFlags) => {
+    .action(async (args: readonly string[], { action, cluster: of, ...flags }: RemediateFlags) => {
       const machine = parseNameOf('machine', args);
       await withTemporal(async (session) => {
         const { identity } = await findMachineCluster(session, { machine, cluster: of });
-        const request = { machine, ...currentCaller(), ...defined({ rung }) };
+        const request = { machine, ...currentCaller(), ...defined({ rung: action }) };
         await carryOut(session, { cluster: identity.name, command: 'remediate', request }, flags);
       });
     });

@@ -20,7 +20,7 @@ import { installService, startService } from '../service/control-service.ts';
 import { isInstalled } from '../service/service-manager.ts';
 import { supervise } from '../service/supervise.ts';
 import { colorsFor, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
-import { withTemporal } from '../with-temporal.ts';
+import { withAnyVersion } from '../with-temporal.ts';
 import { continueAll } from '../../client/temporal/installation.ts';
 import { chooseClosing, warnIfOpen, type ClosingFlags } from '../local/closing.ts';
 import { describeEntrances, ensureWebUi, serveGate } from '../local/web-ui.ts';
@@ -119,7 +119,7 @@ async function startProcesses(
     const server = isConfigured() ? undefined : await ensureTemporalServer({ home, port, uiPort });
     if (server !== undefined) tell("Temporal's server", server);
     const untilWebUi = server?.record.isClosed === true ? await ensureWebUi(home, server.record) : undefined;
-    return withTemporal(async (session) => {
+    return withAnyVersion(async (session) => {
       await prepareNamespace(session, { retain: server !== undefined });
       const startSimulator = async () =>
         tell('simulator', await ensureSimulator(home, parseSpeed(flags.simulatorSpeed ?? defaultSimulatorSpeed)));

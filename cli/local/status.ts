@@ -4,6 +4,7 @@ import { findFullDisk } from '../../client/local/full-disk.ts';
 import { shownStore, type LocalHome } from '../../client/local/home.ts';
 import { isRunning, readRecord, runningRecord, type LocalProcessName, type ProcessRecord } from '../../client/local/process-record.ts';
 import { describeInstallation, listUnmanaged, fetchTemporalVersion } from '../../client/temporal/installation.ts';
+import { requireSameVersion } from '../../client/temporal/same-version.ts';
 import { openSession, type TemporalSession, closeSession } from '../../client/temporal/session.ts';
 import { hasStuckDatabase } from '../../client/temporal/stuck-database.ts';
 import { resolveTarget } from '../../client/temporal/target.ts';
@@ -103,6 +104,7 @@ async function workerStatus(
 ): Promise<{ components: readonly ComponentStatus[]; installation?: InstallationDescription }> {
   const facts = processFacts(home, 'worker');
   try {
+    await requireSameVersion(session);
     const [installation, unmanaged, backups] = await Promise.all([
       describeInstallation(session, WORKER_TIMEOUT_MS, readRecord(home, 'worker')?.host),
       listUnmanaged(session, WORKER_TIMEOUT_MS),

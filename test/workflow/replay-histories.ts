@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { type History, historyToJSON } from '@temporalio/common/proto-utils';
 import type { TestWorkflowEnvironment } from '@temporalio/testing';
 import { Worker } from '@temporalio/worker';
-import { refuserIdentity } from '../../workers/refuse-older-commands.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { workflowBundle } from './workflow-bundle.ts';
 
@@ -18,10 +17,7 @@ export async function fetchHistories(
   for await (const { workflowId, runId } of env.client.workflow.list()) {
     if (isMeant(workflowId)) histories.push({ workflowId, history: await env.client.workflow.getHandle(workflowId, runId).fetchHistory() });
   }
-  // A refused request of an older command has run no workflow code.
-  return histories.filter(
-    ({ history }) => !history.events?.some((event) => event.workflowTaskCompletedEventAttributes?.identity === refuserIdentity),
-  );
+  return histories;
 }
 
 const knownPaths = new Set<string>();

@@ -152,7 +152,7 @@ describe('the JSON schema finds common mistakes', () => {
 
   test('the JSON schema refuses a rule of a RemediationPolicy without an action', () => {
     expect(wrongInRule({})).toContainEqual('spec/rules/0 required {"missingProperty":"action"}');
-    expect([wrongInRule({ action: 'restart' }), wrongInRule({ rung: 'restart' })]).toEqual([[], []]);
+    expect(wrongInRule({ action: 'restart' })).toEqual([]);
   });
 
   test.for([

@@ -35,14 +35,6 @@ describe('RemediationPolicy', () => {
     ]);
   });
 
-  test.for(['restart', 'reprovision', 'breakfix', 'ignore'])(
-    'a RemediationPolicy accepts the older field name "rung" in place of "action", with the value %j',
-    (action) => {
-      expect(withRule({ signal: 'Own', rung: action, after: '1m' })).toEqual(withRule({ signal: 'Own', action, after: '1m' }));
-      expect(withRule({ signal: 'Own', rung: action, action: null })).toEqual(withRule({ signal: 'Own', action }));
-    },
-  );
-
   test("the order of a RemediationPolicy's rules makes no difference", () => {
     const rules = [
       { signal: 'B', action: 'restart' },
@@ -88,9 +80,7 @@ describe('RemediationPolicy', () => {
     ['a rule without a signal', { ...rule, signal: '' }, 'signal', 'write one such as "Ready" or "KernelDeadlock"'],
     ['a rule without an action', { signal: 'Ready=Unknown' }, 'action', `add it: ${anyAction}`],
     ['an action that does not exist', { ...rule, action: 'pray' }, 'action', `use ${anyAction}`],
-    ['an unknown action in the older field "rung"', { signal: 'Own', rung: 'pray' }, 'rung', `use ${anyAction}`],
-    ['a rule whose older field "rung" restarts a Machine that is gone', { signal: 'MachineGone', rung: 'restart' }, 'rung', noRestart],
-    ['a rule with both "action" and its older name "rung"', { ...rule, rung: 'ignore' }, 'rung', 'leave it out'],
+    ['a rule with "rung"', { signal: 'Own', rung: 'restart' }, 'rung', 'write action in its place'],
     ['an unknown field', { ...rule, colour: 'red' }, 'colour', 'use one of signal, action, after, taint'],
     ['a duration with an unknown unit', { ...rule, after: '5 parsecs' }, 'after', 'write a duration such as "90s", "10m" or "1h30m"'],
     [

@@ -5,9 +5,9 @@ const root = new URL('../../../', import.meta.url);
 const pages = globSync('{*.md,docs/**/*.md}', { cwd: root });
 const read = (path: string): string => readFileSync(new URL(path, root), 'utf8').replaceAll(/^```.*?^```/gms, '');
 
-/** Returns a page's anchors, and those that GitHub makes from headings. The second of two equal headings ends with -1. */
+/** Returns the anchors that GitHub makes from a page's headings. The second of two equal headings ends with -1. */
 const anchorsOf = (path: string): readonly string[] => {
-  const found = [...read(path).matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id);
+  const found: string[] = [];
   for (const [, title = ''] of read(path).matchAll(/^#+ (.+)$/gm)) {
     const anchor = title
       .toLowerCase()
@@ -41,9 +41,4 @@ test('every documentation page that the source code refers to exists', () => {
     [...readFileSync(new URL(file, root), 'utf8').matchAll(/\bdocs\/[\w/-]+\.md\b(#[\w-]+)?/g)].map(([link]) => link),
   );
   expect([...new Set(named)].filter((link) => !isThere('README.md', link))).toEqual([]);
-});
-
-test('every link into the manual of 0.3.0 still has a target', () => {
-  const links = read('test/fixtures/releases/deb28ec8-links.txt').trim().split('\n');
-  expect(links.filter((link) => !isThere('README.md', link))).toEqual([]);
 });
