@@ -1,4 +1,4 @@
-import { exemptThisHost } from '../client/temporal/proxies.ts';
+import { exemptThisHost } from '../config/proxy.mjs';
 import { runCommand } from './run-command.ts';
 
 // Makes new files readable only by the user, because they may contain secrets of clusters.

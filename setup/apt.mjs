@@ -1,6 +1,6 @@
 // @ts-check
 import { registryProblem } from './problems.mjs';
-import { proxyVariables } from './proxy.mjs';
+import { proxyVariables } from '../config/proxy.mjs';
 import { CommandError, runCommand } from './run-command.mjs';
 
 /**

@@ -95,8 +95,9 @@ export function parseSetupArguments(argv, env = process.env) {
     const otherVersions = [...new Set([...others, ...(only.has('image') ? tested : [])])].filter(
       (release) => release !== kubernetesVersion,
     );
-    // Writing a software file needs an npm package. Those of a running worker, which may have called set-up, must not be replaced.
-    if (only.has('hosts') && isCheckout && !existsSync(new URL('../node_modules', import.meta.url))) only.add('packages');
+    // Downloads and software files need npm packages. Those of a running worker, which may have called set-up, must not be replaced.
+    const needsPackages = [...only].some((scope) => scope !== 'docker');
+    if (needsPackages && isCheckout && !existsSync(new URL('../node_modules', import.meta.url))) only.add('packages');
     const forDemo = values['for-demo'];
     const archs = readArchitectures(values.arch);
     const named = [...values['kubernetes-version'], ...values.runtime];

@@ -12,7 +12,8 @@ import { versions } from '../api/versions.mjs';
 import { installDebianPackages } from './apt.mjs';
 import { containerName, contentLabel, docker, whyNotPulled } from './docker-cli.mjs';
 import { again, exitCodes, registryProblem, SetupProblem } from './problems.mjs';
-import { proxyForContainer, proxyVariables } from './proxy.mjs';
+import { proxyVariables } from '../config/proxy.mjs';
+import { proxyForContainer } from './container-proxy.mjs';
 import { CommandError, runCommand, tryCommand } from './run-command.mjs';
 
 /**

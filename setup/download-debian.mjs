@@ -7,7 +7,8 @@ import { versions } from '../api/versions.mjs';
 import { sourcesOfHost } from './debian-image.mjs';
 import { containerName, docker, whyNotPulled } from './docker-cli.mjs';
 import { again, exitCodes, registryProblem, SetupProblem } from './problems.mjs';
-import { proxyForContainer, proxyVariables } from './proxy.mjs';
+import { proxyVariables } from '../config/proxy.mjs';
+import { proxyForContainer } from './container-proxy.mjs';
 import { CommandError, runCommand } from './run-command.mjs';
 
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';

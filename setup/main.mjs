@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // @ts-check
-// Prepares a host for Slipway. Runs before any package is installed, so it has no dependencies.
+// Prepares a host for Slipway. Starts before any package is installed, so it imports one only after it has installed them.
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseSetupArguments, usage } from './arguments.mjs';
@@ -83,15 +83,18 @@ async function main(argv) {
   await mkdir(cacheDir(), { recursive: true });
   await withLock({ path: join(cacheDir(), 'setup.lock'), waitMs: lockWaitMs, onWait, busy }, async () => {
     await removeLeftWork();
+    // npm runs once, because it leaves out some of the locked packages if the user has set NODE_ENV=production.
+    let hasNpmRun = false;
     for (const target of targets) {
       for (let looksAgain = true; looksAgain;) {
         // Checks again what is missing, because another set-up that held the lock may have installed everything.
         const now = await survey(target);
-        const plan = await planSteps(now, target.kubernetesVersion);
+        const plan = await planSteps({ ...now, packages: now.packages || hasNpmRun }, target.kubernetesVersion);
         if (now.engine?.state === 'ready') await removeLeftContainers();
         const progress = new Progress({ total: plan.steps.length });
         for (const line of plan.steps.length === 0 ? [] : plan.estimate) progress.line(`set-up: ${line}`);
         await runSteps(plan.steps, { run: ({ title, run }) => progress.step(title, run), endOthers: endAllCommands });
+        hasNpmRun ||= !now.packages;
         ({ looksAgain } = plan);
       }
     }

@@ -18,6 +18,7 @@ const longestChecksums = 1024 * 1024;
 
 /**
  * Returns where to download an official URL: with SLIPWAY_MIRROR, https://SITE/PATH becomes MIRROR/SITE/PATH.
+ * One prefix serves all sites, so tests with a mirror run the code that users run.
  * @param {string} official
  * @throws {SetupProblem} if the variable is no URL
  */
@@ -68,8 +69,8 @@ export async function downloadRelease({ file, into, detail }) {
   const expected = await fetchChecksum(file);
   await mkdir(into, { recursive: true });
   const partial = join(into, `.${name}.partial`);
-  const read = (/** @type {import('node:http').IncomingMessage} */ body) => {
-    const total = Number(body.headers['content-length'] ?? 0);
+  const read = (/** @type {import('../config/http.mjs').Answer} */ { headers, body }) => {
+    const total = Number(headers['content-length'] ?? 0);
     let received = 0;
     body.on('data', (/** @type {Buffer} */ chunk) => {
       received += chunk.length;
@@ -114,11 +115,11 @@ async function fetchChecksum(file) {
 /**
  * Reads a checksum file, up to a size limit, because a proxy may send an arbitrarily large page instead. Real files have at most about a
  * hundred lines.
- * @param {import('node:stream').Readable} body
+ * @param {import('../config/http.mjs').Answer} answer
  */
-async function readChecksums(body) {
+async function readChecksums({ body }) {
   let text = '';
-  for await (const chunk of body.setEncoding('utf8')) {
+  for await (const chunk of body) {
     text += String(chunk);
     if (text.length > longestChecksums) break;
   }

@@ -57,6 +57,11 @@ export async function planSteps(found, kubernetesVersion) {
   if (!found.shellcheck) requireShellcheckInstallable(postgresqlFacts());
   if (!found.browser) requireInstallable(browserFacts());
   if (found.missingSoftware !== undefined) await findApt();
+  // The plan depends on what can be downloaded, and downloads need a package.
+  if (!found.packages) {
+    checkDisks(await measureDisks(estimateBytes(npm), { go: (await findGo()).caches, engine: undefined }));
+    return { steps: npm, estimate: [], looksAgain: true };
+  }
   // On Linux, the host's etcd is also that of Machines.
   const missing = [...new Map([...found.missingMachineParts, ...found.missingTools].map((part) => [stepName(part), part])).values()];
   const sources = await chooseSources(missing);
@@ -64,7 +69,6 @@ export async function planSteps(found, kubernetesVersion) {
   const { needsGo, caches } = await planGo(toBuild);
 
   const steps = [
-    ...npm,
     ...planCompiler(toBuild),
     ...planParts(sources, { needsGo }),
     ...planImages({ found, release }),
@@ -172,6 +176,7 @@ export async function removeLeftWork() {
 
 /**
  * Finds out whether Go must be downloaded, and where its caches are.
+ * Builds run on the host, because a container would need Docker, and the proxy, its CA and GOPROXY a second time.
  * @param {readonly Part[]} toBuild
  * @throws {SetupProblem} if Go is needed and cannot be downloaded
  */

@@ -10,7 +10,6 @@ import {
 } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { readFileSync } from 'node:fs';
-import { Agent } from 'node:https';
 import { Readable } from 'node:stream';
 import { getCACertificates } from 'node:tls';
 import { defined } from '../../api/defined.ts';
@@ -19,14 +18,15 @@ import type { BackupDestination, StoredObject } from '../seams/backup-destinatio
 import type { DestinationConfig } from './destination-config.ts';
 import { BackupDestinationUnreachableError } from './errors.ts';
 import { describeS3Error, isEmptyObject, isMissingObject } from './s3-errors.ts';
+import { createRequestHandler } from './s3-requests.ts';
 import { bucketRegion } from './s3-region.ts';
 import { withinPatience } from './within-patience.ts';
 
 /** Maximum bytes of an S3 list or error response. Twice the size of a list of 1000 objects with the longest possible names. */
 const longestAnswer = 16 * 1024 * 1024;
 
-/** An HTTPS agent that also trusts the user's certificate authorities. `problem` is set if they cannot be read. */
-type OwnAuthorities = { readonly agent?: Agent; readonly problem?: BackupDestinationUnreachableError };
+/** The system's certificate authorities and the user's, if there are any. `problem` is set if those cannot be read. */
+type OwnAuthorities = { readonly ca?: string[]; readonly problem?: BackupDestinationUnreachableError };
 
 /** Size of each part of an S3 multipart upload. Two are in memory at a time. S3 allows 10,000 parts, so a backup may have 160 GiB. */
 const PART_BYTES = 16 * 1024 * 1024;
@@ -52,9 +52,7 @@ export function createS3Destination(
   const common: S3ClientConfig = {
     maxAttempts: 3,
     streamCollector: collectAnswer,
-    // socketTimeout is used instead of requestTimeout, which only logs a warning or would end an upload that still
-    // makes progress.
-    requestHandler: { connectionTimeout: 5_000, socketTimeout: patience.silenceMs, ...defined({ httpsAgent: authorities.agent }) },
+    requestHandler: createRequestHandler({ silenceMs: patience.silenceMs, ca: authorities.ca }),
     forcePathStyle: addressing === 'path',
     // Many S3-compatible servers do not support AWS's newer checksums.
     ...(endpoint === undefined
@@ -205,7 +203,7 @@ function readOwnAuthorities(path: string | undefined): OwnAuthorities {
   try {
     const bundle = readFileSync(path, 'utf8');
     if (!bundle.includes('-----BEGIN CERTIFICATE-----')) return refuse('holds no certificate in PEM');
-    return { agent: new Agent({ keepAlive: true, maxSockets: 50, ca: [...getCACertificates('default'), bundle] }) };
+    return { ca: [...getCACertificates('default'), bundle] };
   } catch (error) {
     return refuse(`cannot be read: ${error instanceof Error ? error.message : String(error)}`, error);
   }

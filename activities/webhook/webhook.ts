@@ -1,4 +1,5 @@
 import { readFirst } from '../../api/read/read-up-to.ts';
+import { sendRequest, type Request } from '../../config/http.mjs';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { readToken } from '../runtime/read-token.ts';
 import { FinalError } from '../runtime/final-error.ts';
@@ -41,9 +42,9 @@ export async function postToWebhook(webhook: Webhook, body: { readonly text: str
   const send = async (content: object): Promise<Answer> =>
     post(where, url, {
       method: 'POST',
-      headers: { 'content-type': 'application/json', 'user-agent': 'slipway', ...token },
+      headers: { 'content-type': 'application/json', ...token },
       body: JSON.stringify(content),
-      redirect: 'manual',
+      silenceMs: timeoutMs,
       signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
     });
   const first = await send(body);
@@ -58,11 +59,11 @@ export async function postToWebhook(webhook: Webhook, body: { readonly text: str
 
 type Answer = { readonly status: number; readonly words: string };
 
-async function post(where: string, url: string, request: RequestInit): Promise<Answer> {
+async function post(where: string, url: string, request: Request): Promise<Answer> {
   try {
-    const { status, body } = await fetch(url, request);
-    if (status >= 400 && body !== null) return { status, words: await readWords(body) };
-    await body?.cancel();
+    const { statusCode: status, body } = await sendRequest(new URL(url), request);
+    if (status >= 400) return { status, words: await readWords(body) };
+    void body.dump().catch(() => undefined);
     return { status, words: '' };
   } catch (error) {
     throw new WebhookFailedError(`${where} did not answer: ${reasonOf(error)}. The notice was not sent.`);
@@ -70,7 +71,7 @@ async function post(where: string, url: string, request: RequestInit): Promise<A
 }
 
 /** Returns the answer's text on one line, without secrets. Empty for HTML pages. */
-async function readWords(body: ReadableStream<Uint8Array>): Promise<string> {
+async function readWords(body: AsyncIterable<Uint8Array>): Promise<string> {
   const bytes = await readFirst(body, longestAnswer).catch(() => undefined);
   const text = new TextDecoder().decode(bytes).replaceAll(/\s+/g, ' ').trim();
   return text.startsWith('<') ? '' : scrub(text).slice(0, longestWords);
@@ -83,15 +84,11 @@ function withoutAddress(words: string, url: string): string {
   return parts.reduce((text, part) => text.replaceAll(part, '…'), words);
 }
 
-/**
- * Returns the reason of a failed fetch. Uses the code of the error's cause, because fetch itself only says "fetch
- * failed", and longer messages may contain the URL.
- */
+/** Returns why a request has failed. undici's codes say little, and its messages never have the URL's path. */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown';
   if (error.name === 'TimeoutError') return `no answer in ${timeoutMs / 1000} s`;
-  const { cause } = error;
-  return typeof cause === 'object' && cause !== null && 'code' in cause ? String(cause.code) : error.name;
+  return 'code' in error && !String(error.code).startsWith('UND_') ? String(error.code) : error.message;
 }
 
 async function tokenOf(file: string): Promise<string> {

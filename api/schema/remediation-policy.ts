@@ -47,7 +47,7 @@ const rule = object({
     }
     return { ...others, action };
   })
-  .meta({ allOf: [{ type: 'object', required: ['action'] }] });
+  .meta({ anyOf: [{ type: 'object', required: ['action'] }] });
 
 type Tainting = { readonly taint?: { readonly key: string; readonly value?: string | undefined; readonly effect: string } | undefined };
 

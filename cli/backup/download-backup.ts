@@ -1,15 +1,17 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
-import { Readable } from 'node:stream';
 import { z } from 'zod';
 import { requireBackupId } from '../../client/backup/request.ts';
-import { BackupDestinationError, BackupUnusableError, UsageError } from '../../client/errors.ts';
+import { BackupDestinationError, BackupUnusableError, messageOf, UsageError } from '../../client/errors.ts';
 import { askSealed } from '../../client/temporal/sealed-answers.ts';
+import { sendRequest } from '../../config/http.mjs';
 import type { BackupLocation } from '../../workflows/contracts/backup-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
+
+const SILENCE_MS = 120_000;
 
 const locationSchema: z.ZodType<BackupLocation> = z.union([
   z.object({ kind: z.literal('file'), path: z.string(), bytes: z.number() }),
@@ -77,10 +79,14 @@ async function source(location: BackupLocation): Promise<AsyncIterable<Uint8Arra
       next: ["copy that file from the worker's host"],
     });
   }
-  const answer = await fetch(location.url);
-  if (answer.ok && answer.body !== null) return Readable.fromWeb(answer.body);
-  throw new BackupDestinationError({
-    what: `the download failed: the backup storage answered ${answer.status} ${answer.statusText}`,
-    unchanged: 'nothing was downloaded',
+  const answer = await sendRequest(new URL(location.url), { silenceMs: SILENCE_MS, followsRedirects: true }).catch((error: unknown) => {
+    throw downloadFailed(messageOf(error));
   });
+  if (answer.statusCode === 200) return answer.body;
+  await answer.body.dump();
+  throw downloadFailed(`the backup storage answered ${answer.statusCode} ${answer.statusText}`);
+}
+
+function downloadFailed(why: string): BackupDestinationError {
+  return new BackupDestinationError({ what: `the download failed: ${why}`, unchanged: 'nothing was downloaded' });
 }

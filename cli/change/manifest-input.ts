@@ -1,6 +1,5 @@
 import { createReadStream, existsSync, globSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import http from 'node:http';
 import { join, relative } from 'node:path';
 import { defined } from '../../api/defined.ts';
 import type { DesiredFleet } from '../../api/fleet.ts';
@@ -14,6 +13,7 @@ import { problemOfText } from '../../api/read/text-problem.ts';
 import type { ManifestText } from '../../api/read/yaml-documents.ts';
 import type { Wrong } from '../../api/validation/wrong.ts';
 import { InvalidManifestError, messageOf, UsageError } from '../../client/errors.ts';
+import { sendRequest } from '../../config/http.mjs';
 import type { FileFlags } from '../flags.ts';
 import { printable } from '../../domain/printable.ts';
 import { renderProblems } from '../render/problems.ts';
@@ -91,25 +91,13 @@ async function listFiles(path: string, what: string, recursive: boolean | undefi
 
 /** Downloads a URL. Like kubectl, it honours the proxy environment variables and a user name and password in the URL. */
 async function* download(address: string): AsyncIterable<Uint8Array> {
-  const url = new URL(address);
-  const login = decodeURIComponent(`${url.username}:${url.password}`);
-  const headers = login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
-  [url.username, url.password] = ['', ''];
-  // Makes fetch use HTTP_PROXY and HTTPS_PROXY.
-  const restoreProxy = http.setGlobalProxyFromEnv();
-  try {
-    const response = await fetch(url, { headers, signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) });
-    if (!response.ok) {
-      await response.body?.cancel();
-      throw new Error(`the server answered ${response.status} ${response.statusText}`);
-    }
-    yield* response.body ?? [];
-  } catch (error) {
-    // Unwraps fetch's generic "fetch failed" error, because the real reason is in its `cause`.
-    throw error instanceof TypeError && error.cause instanceof Error ? error.cause : error;
-  } finally {
-    restoreProxy();
+  const limits = { silenceMs: DOWNLOAD_TIMEOUT_MS, signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) };
+  const { statusCode, statusText, body } = await sendRequest(new URL(address), { ...limits, followsRedirects: true });
+  if (statusCode >= 300) {
+    await body.dump();
+    throw new Error(`the server answered ${statusCode} ${statusText}`);
   }
+  yield* body;
 }
 
 /**

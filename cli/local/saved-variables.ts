@@ -6,7 +6,7 @@ import { localHome, type LocalHome } from '../../client/local/home.ts';
 import { processEnvironment } from '../../config/process-identity.mjs';
 import { readRecord, runningRecord } from '../../client/local/process-record.ts';
 import { readJsonFields } from '../../client/local/read-files.ts';
-import { loopback } from '../../client/temporal/proxies.ts';
+import { loopback } from '../../config/proxy.mjs';
 import { cacheDir } from '../../config/tool-paths.mjs';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { isInstalled } from '../service/service-manager.ts';

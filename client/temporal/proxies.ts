@@ -1,28 +1,10 @@
 import { isIPv4 } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
-
-export const loopback = ['localhost', '127.0.0.1', '::1'];
+import { loopback, withHosts } from '../../config/proxy.mjs';
 
 /** Proxy variables of the environment, in the order in which the gRPC client reads them. */
 const proxyVariables = ['grpc_proxy', 'https_proxy', 'http_proxy'] as const;
 const exceptionVariables = ['no_grpc_proxy', 'no_proxy'] as const;
-
-/**
- * Adds this host to the proxy exceptions of this process and its children. Sets both no_proxy and NO_PROXY, because many programs read only
- * one of them.
- */
-export function exemptThisHost(env: NodeJS.ProcessEnv): void {
-  const given = {
-    no_proxy: env['no_proxy'] || env['NO_PROXY'],
-    NO_PROXY: env['NO_PROXY'] || env['no_proxy'],
-    no_grpc_proxy: env['no_grpc_proxy'],
-  };
-  for (const [name, value] of Object.entries(given)) {
-    // Without no_grpc_proxy, the gRPC client uses no_proxy.
-    if (name === 'no_grpc_proxy' && (value ?? '') === '') continue;
-    env[name] = withHosts(value, loopback);
-  }
-}
 
 /** Returns an environment in which gRPC uses no proxy for a server on this host. HTTP requests are not affected. */
 export function exemptServer(env: NodeJS.ProcessEnv, address: string): NodeJS.ProcessEnv {
@@ -54,12 +36,4 @@ export function findProxy(
 
 export function hostOf(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
-}
-
-function withHosts(value: string | undefined, hosts: readonly string[]): string {
-  const there = (value ?? '')
-    .split(',')
-    .map((name) => name.trim())
-    .filter((name) => name !== '');
-  return [...there, ...hosts.filter((host) => !there.includes(host))].join(',');
 }

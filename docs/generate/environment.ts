@@ -48,7 +48,7 @@ const others: readonly (readonly [readonly string[], string])[] = [
   ],
   [
     ['http_proxy', 'https_proxy', 'grpc_proxy', 'no_proxy'],
-    'proxies for set-up, manifests at a URL, charts and Temporal, but not for webhooks and buckets; connections to this host never use one',
+    'proxies for set-up, manifests at a URL, charts, webhooks, buckets, provisioners and Temporal. `no_proxy` takes domains, addresses and IPv4 networks. Connections to this host, and those to Machines, never use one',
   ],
   [['NO_COLOR', 'FORCE_COLOR'], 'turn colour off, or on; `NO_COLOR` wins'],
   [['CI', 'TERM=dumb'], 'print plain lines instead of a tree that is redrawn'],

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import type { ProvisionerRefusal } from '../../api/provisioner-protocol.ts';
+import { sendRequest } from '../../config/http.mjs';
 import { check, Refused } from '../serve-request.ts';
 
 export type Labels = Readonly<Record<string, string>>;
@@ -27,6 +28,7 @@ const answerSchema = z.looseObject({
 
 /** A project has one request a second, which it shares with its clusters' controllers. */
 const POLL_MS = 3_000;
+const SILENCE_MS = 120_000;
 const PASSING = ['rate_limit_exceeded', 'locked', 'conflict'];
 const REFUSALS: Readonly<Record<string, ProvisionerRefusal['reason']>> = {
   resource_limit_exceeded: 'QuotaExceeded',
@@ -45,18 +47,16 @@ export function connect(endpoint: string, token: string) {
   /** Sends a request, and repeats it while the project is out of requests or the resource is locked. */
   async function send(method: string, path: string, body?: object) {
     const what = `${method} ${path.split('?')[0]}`;
-    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json', 'user-agent': 'slipway' };
+    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
     for (let pause = POLL_MS; ; pause = Math.min(2 * pause, 30_000)) {
-      const response = await fetch(`${endpoint}${path}`, {
+      const response = await sendRequest(new URL(`${endpoint}${path}`), {
         method,
         headers,
-        redirect: 'error',
+        silenceMs: SILENCE_MS,
         ...(body && { body: JSON.stringify(body) }),
-      }).catch((error: unknown) =>
-        Promise.reject(new Error(`${what}: ${endpoint} does not answer: ${String(Object(error).cause ?? error)}`)),
-      );
-      const value: unknown = response.status === 204 ? {} : await response.json().catch(() => undefined);
-      const answer = check(answerSchema, value, `${what}: the answer with status ${response.status} is not Hetzner's`);
+      }).catch((error: unknown) => Promise.reject(new Error(`${what}: ${endpoint} does not answer: ${String(error)}`)));
+      const value: unknown = response.statusCode === 204 ? {} : await response.body.json().catch(() => undefined);
+      const answer = check(answerSchema, value, `${what}: the answer with status ${response.statusCode} is not Hetzner's`);
       if (answer.error === undefined || (method === 'DELETE' && answer.error.code === 'not_found')) return answer;
       if (!PASSING.includes(answer.error.code)) throw toError(what, answer.error);
       // Slipway shows this line if the request exceeds its timeout.

@@ -1,6 +1,7 @@
 /** slipway-openstack: reads one request of the provisioner protocol, and serves it with OpenStack's command line client. */
 import { OPENSTACK_PROGRAM, openStackParametersSchema } from '../../api/openstack-parameters.ts';
 import { PROVISIONER_API_VERSION, type ProvisionerRequest } from '../../api/provisioner-protocol.ts';
+import { exemptThisHost } from '../../config/proxy.mjs';
 import { check, serveRequest } from '../serve-request.ts';
 import { createClient } from './client.ts';
 import { cleanUp, prepare } from './cluster.ts';
@@ -31,4 +32,6 @@ async function serve(request: ProvisionerRequest): Promise<object> {
   }
 }
 
+// Python's requests, which `openstack` uses, would send calls for this host to the proxy.
+exemptThisHost(process.env);
 await serveRequest(USAGE, serve);

@@ -1,8 +1,8 @@
 import { createServer, type RequestListener } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { download } from '../../../setup/download.mjs';
-import { findProxy, proxyForContainer } from '../../../setup/proxy.mjs';
+import { findProxy } from '../../../config/proxy.mjs';
+import { proxyForContainer } from '../../../setup/container-proxy.mjs';
 import { listen } from '../../listen.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -14,12 +14,13 @@ async function serve(...answers: RequestListener[]): Promise<string> {
   return `127.0.0.1:${await listen(server)}`;
 }
 
-const get = (url: string, silenceMs = 60_000) => download(new URL(url), { silenceMs, read: text });
+const get = (url: string, silenceMs = 60_000) => download(new URL(url), { silenceMs, read: ({ body }) => body.text() });
 const whole: RequestListener = (_, response) => response.end('whole');
 const redirect =
   (location: string): RequestListener =>
   (_, response) =>
     response.writeHead(302, { location }).end();
+const marked: RequestListener = (_, response) => response.writeHead(200, { 'content-encoding': 'gzip' }).end('whole');
 const tellLogin: RequestListener = ({ headers }, response) => response.end(headers.authorization);
 
 test.for<[string, RequestListener]>([
@@ -39,10 +40,14 @@ test('a download fails if the server falls silent, before or within the body', a
 });
 
 test.for([
-  ['/again', 'more than 10 redirects'],
-  ['ftp://127.0.0.1/a', 'it redirects to ftp://127.0.0.1, which is not HTTPS'],
+  ['/again', 'Redirect loop'],
+  ['ftp://127.0.0.1/a', 'Invalid URL protocol'],
 ] as const)('a download that is redirected to %s fails', async ([location, cause]) => {
   await expect(get(`http://${await serve(redirect(location))}`)).rejects.toThrow(cause);
+});
+
+test('a file that a mirror marks as compressed arrives as it is', async () => {
+  expect(await get(`http://${await serve(marked)}`)).toBe('whole');
 });
 
 test("a mirror's login follows a redirect only to the same site", async () => {

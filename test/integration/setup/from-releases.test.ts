@@ -79,8 +79,8 @@ test('set-up downloads through a proxy that speaks TLS', async () => {
 });
 
 test.for<[string, () => NodeJS.ProcessEnv, RegExp]>([
-  ["refuses a redirect's target", () => ({}), /, redirected to https:\/\/assets\.test, through the proxy 127\S+: 403 Forbidden/],
-  ['refuses the login', () => ({ https_proxy: `ada:secret@127.0.0.1:${host.mirror.port}` }), /through the proxy 127\S+: 407 Proxy Auth/],
+  ["refuses a redirect's target", () => ({}), /, redirected to https:\/\/assets\.test, through the proxy 127\S+: .*\(403\)/],
+  ['refuses the login', () => ({ https_proxy: `ada:secret@127.0.0.1:${host.mirror.port}` }), /through the proxy 127\S+: .*\(407\)/],
   ['shows an unknown certificate', () => ({ NODE_EXTRA_CA_CERTS: '' }), /self-signed certificate.*NODE_EXTRA_CA_CERTS/],
   ['shows the certificate of another name', () => ({ SLIPWAY_MIRROR: 'https://ada:secret@other.test' }), /does not match certificate/],
 ])('if the proxy %s, set-up names URL and cause, but no secret', async ([, env, cause]) => {

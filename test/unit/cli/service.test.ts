@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { renderPlist, renderUnit } from '../../../cli/service/render-service.ts';
 import { compareVariables, lastingVariables, mergeVariables } from '../../../cli/local/saved-variables.ts';
-import { exemptThisHost } from '../../../client/temporal/proxies.ts';
+import { exemptThisHost } from '../../../config/proxy.mjs';
 
 const command = ['/my tools/node', '/R&D/<new>/bin.mjs', 'up', '--supervise', '/100%h/$HOME/"a\\b"'];
 

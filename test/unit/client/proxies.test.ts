@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { describe, expect, test } from 'vitest';
-import { exemptServer, exemptThisHost, findProxy, isThisHost } from '../../../client/temporal/proxies.ts';
+import { exemptServer, findProxy, isThisHost } from '../../../client/temporal/proxies.ts';
+import { exemptThisHost } from '../../../config/proxy.mjs';
 
 const exempted = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
   const copy = { ...env };

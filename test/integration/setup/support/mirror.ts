@@ -30,7 +30,8 @@ export async function startMirror(folder: string, { passOthers = false } = {}) {
 
   const site = https.createServer(tls, ({ url = '', headers }, response) => {
     const file = join(files, new URL(url, 'https://mirror.test').pathname);
-    const size = statSync(file, { throwIfNoEntry: false })?.size;
+    const found = statSync(file, { throwIfNoEntry: false });
+    const size = found?.isFile() ? found.size : undefined;
     if (size === undefined) response.writeHead(404).end();
     else if (headers.host === 'mirror.test' && /^\/(github\.com|dl\.k8s\.io)\//.test(url)) {
       response.writeHead(302, { location: `https://assets.test${url}?signature=secret` }).end();

@@ -1,5 +1,8 @@
 // @ts-check
-/** Reads the proxy variables as Go does, so that set-up's own downloads take the same way as those of its builds. */
+/**
+ * Reads the proxy variables as Go does, so that all of Slipway's programs take the same way as helm and set-up's builds.
+ * Node and undici would ignore networks in no_proxy, and would send requests for this host to the proxy.
+ */
 import { BlockList, isIP } from 'node:net';
 
 const names = /** @type {const} */ (['http_proxy', 'https_proxy', 'no_proxy']);
@@ -53,26 +56,39 @@ function covers(entry, { hostname, port, protocol }) {
 }
 
 /** @param {URL} url */
-function isLoopback({ hostname }) {
+export function isLoopback({ hostname }) {
   return /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
 }
 
+export const loopback = ['localhost', '127.0.0.1', '::1'];
+
 /**
- * Returns what a container needs to use this host's proxy: flags of `docker run`, its standard input, and the first line of its script.
- * `--env` would not do, because an image made from the container would keep the proxy and its password.
- * @param {NodeJS.ProcessEnv} [env]
- * @param {string} [os] as in process.platform
+ * Adds this host to the proxy exceptions, for programs and libraries that would not exempt it.
+ * Sets both no_proxy and NO_PROXY, because many programs read only one of them.
+ * @param {NodeJS.ProcessEnv} env
  */
-export function proxyForContainer(env, os = process.platform) {
-  const variables = proxyVariables(env);
-  const flags = new Set(['--interactive']);
-  for (const name of /** @type {const} */ (['http_proxy', 'https_proxy'])) {
-    const proxy = variables[name] ?? '';
-    if (!URL.canParse(proxy) || !isLoopback(new URL(proxy))) continue;
-    // A container has a loopback of its own, and on macOS so has the engine's virtual machine.
-    if (os === 'linux') flags.add('--network=host');
-    else variables[name] = Object.assign(new URL(proxy), { hostname: 'host.docker.internal' }).href;
+export function exemptThisHost(env) {
+  const given = {
+    no_proxy: env['no_proxy'] || env['NO_PROXY'],
+    NO_PROXY: env['NO_PROXY'] || env['no_proxy'],
+    no_grpc_proxy: env['no_grpc_proxy'],
+  };
+  for (const [name, value] of Object.entries(given)) {
+    // Without no_grpc_proxy, the gRPC client uses no_proxy.
+    if (name === 'no_grpc_proxy' && (value ?? '') === '') continue;
+    env[name] = withHosts(value, loopback);
   }
-  const lines = Object.entries(variables).map(([name, value]) => `${name}=${value.replaceAll('\n', ',')}\n`);
-  return { flags: [...flags], input: lines.join(''), firstLine: 'while read -r variable; do export "$variable"; done' };
+}
+
+/**
+ * Adds hosts to a value of no_proxy.
+ * @param {string | undefined} value
+ * @param {readonly string[]} hosts
+ */
+export function withHosts(value, hosts) {
+  const there = (value ?? '')
+    .split(',')
+    .map((name) => name.trim())
+    .filter((name) => name !== '');
+  return [...there, ...hosts.filter((host) => !there.includes(host))].join(',');
 }
