@@ -80,7 +80,7 @@ export type ClusterConfiguration = {
   readonly featureGates: Readonly<Record<string, boolean>>;
   /** Days for which the certificates of a Machine are valid; undefined: 365. */
   readonly certificateValidityPeriodDays?: number;
-  /** Algorithm of the keys that kubeadm makes; undefined: RSA-2048. */
+  /** Algorithm of the keys that kubeadm makes; undefined: ECDSA-P256. */
   readonly encryptionAlgorithm?: EncryptionAlgorithm;
 };
 
@@ -126,12 +126,10 @@ export type BootstrapSpec = {
   /** Log level of kubeadm (`-v`). */
   readonly verbosity?: number;
   readonly kubeletConfiguration?: KubeletSettings;
+  readonly ntp?: Ntp;
 };
 
-/**
- * Time servers of a Machine on a host; empty: those of its distribution. Not part of BootstrapSpec, whose hash would replace the Machines
- * of manifests from which earlier versions dropped `ntp`.
- */
+/** Time servers of a Machine on a host; empty: those of its distribution. */
 export type Ntp = { readonly servers: readonly string[] };
 
 /** kubeadm's timeouts in seconds. */
@@ -245,7 +243,6 @@ export type DesiredControlPlane = {
   readonly init?: KubeadmCommand;
   readonly join?: KubeadmCommand;
   readonly bootstrap: BootstrapSpec;
-  readonly ntp?: Ntp;
   /** The image of the SSHHostPool that the Machines' hosts come from. */
   readonly hostImage?: HostImage;
   /** The cluster's security settings, such as encryption of Secrets. They apply to the whole cluster, not only to the control plane. */
@@ -282,7 +279,6 @@ export type DesiredMachineDeployment = {
   readonly join?: KubeadmCommand;
   readonly failureDomain?: string;
   readonly bootstrap: BootstrapSpec;
-  readonly ntp?: Ntp;
   /** The image of the SSHHostPool that the Machines' hosts come from. */
   readonly hostImage?: HostImage;
   /** The cluster's security settings that apply to worker Machines. Changing them replaces the Machines. */

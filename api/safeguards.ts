@@ -15,10 +15,7 @@ export type SafeguardName = keyof typeof SAFEGUARDS;
 
 export const SAFEGUARD_NAMES = Object.keys(SAFEGUARDS).filter((name): name is SafeguardName => name in SAFEGUARDS);
 
-/**
- * Which security settings of a cluster are on. An omitted setting means "not chosen" in a manifest, but "off" in a stored cluster. Storing
- * false would change the Machine template hashes of older clusters.
- */
+/** Which security settings of a cluster are on. An omitted setting means "not chosen" in a manifest, and "off" in a stored cluster. */
 export type Safeguards = { readonly [Name in SafeguardName]?: boolean };
 
 /** True if the API server's arguments name both an audit policy and a place for the log. It logs nothing with only one of them. */

@@ -1,5 +1,6 @@
 import { migrations } from './migrations/all.ts';
 import type { Json, Migration, SimpleKind, Specification } from './migrations/migration.ts';
+import { renewMemberHashes, renewPlanHashes } from './migrations/specification-hashes.ts';
 
 /** Version of all data that 0.4.0 and the releases before it wrote. Their documents say 1, or nothing. */
 export const firstVersion = 2;
@@ -41,7 +42,7 @@ export function migrateCluster(state: Json, from: number, revisions: readonly Js
   return after(from).reduce((before, migration) => {
     const own = objectsOf([before['desired'], before['previous']]).map((desired) => convert(desired, migration));
     const converted = withSpecifications(before, migration);
-    return migration.cluster?.(converted, [...own, ...specificationsIn(revisions, migration)]) ?? converted;
+    return renewPlanHashes(migration.cluster?.(converted, [...own, ...specificationsIn(revisions, migration)]) ?? converted);
   }, state);
 }
 
@@ -57,7 +58,7 @@ export function migrateFleet(fleet: Json, from: number, revisions: ReadonlyMap<s
       isJson(member['change']) ? { ...member, change: withSpecifications(member['change'], migration) } : member;
     const waves = objectsOf(before['waves']).map((wave) => ({ ...wave, members: objectsOf(wave['members']).map(withChange) }));
     const converted = Array.isArray(before['waves']) ? { ...before, waves } : before;
-    return migration.fleet?.(converted, specificationsOf) ?? converted;
+    return renewMemberHashes(migration.fleet?.(converted, specificationsOf) ?? converted, specificationsOf);
   }, fleet);
 }
 

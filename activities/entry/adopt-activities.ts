@@ -12,6 +12,7 @@ import {
   type RunningCluster,
 } from '../../domain/adopt/adopt-running.ts';
 import { withMarkedTemplates, withPools } from '../../domain/adopt/moved-on.ts';
+import { migrateMark } from '../../stored/migrate-mark.ts';
 import type { AdoptableCluster } from '../../domain/recovery/adopt.ts';
 import { countersAfterLoss, withUnfinished, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { controlPlanesOf } from '../../domain/state/machine.ts';
@@ -133,7 +134,8 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
         : fromMachines(lost, createdAt);
       const named = new Set([...nodes, ...machines].map((each) => each.name));
       const unfinished = (await findMachines(deps, lost, signal)).filter((machine) => !named.has(machine.name));
-      const all = withUnfinished({ ...lost, desired, machines: withMarkedTemplates(machines, mark) }, unfinished, now());
+      const marked = withMarkedTemplates(machines, mark && migrateMark(mark, { desired, machines }));
+      const all = withUnfinished({ ...lost, desired, machines: marked }, unfinished, now());
       const changes = [...taken, ...reasons, ...unfinished.map((machine) => `Machine ${machine.name} has no Node, and will be removed`)];
       return { ...lost, desired, machines: all, keptAside, changes };
     },

@@ -210,8 +210,8 @@ export const CONTROL_PLANE_FIELDS: readonly Field[] = [
     effect: 'record',
   },
   { path: ['join'], field: JOIN },
+  { path: ['bootstrap', 'ntp'], field: `${CONFIG}.ntp`, effect: 'record', note: FOR_NEW_MACHINES },
   { path: ['bootstrap'], field: CONFIG },
-  { path: ['ntp'], field: `${CONFIG}.ntp`, effect: 'record', note: FOR_NEW_MACHINES },
   { path: ['secretsKey'], kind: 'ClusterSafeguards', field: 'spec.secretsKey', effect: 'nodes', show: showSecretsKey },
   SAFEGUARDS,
 ];
@@ -254,7 +254,7 @@ export const DEPLOYMENT_FIELDS: readonly Field[] = [
     field: `${TEMPLATE}.joinConfiguration.nodeRegistration`,
   },
   { path: ['join'], kind: 'KubeadmConfigTemplate', field: `${TEMPLATE}.joinConfiguration` },
+  { path: ['bootstrap', 'ntp'], kind: 'KubeadmConfigTemplate', field: `${TEMPLATE}.ntp`, effect: 'record', note: FOR_NEW_MACHINES },
   { path: ['bootstrap'], kind: 'KubeadmConfigTemplate', field: TEMPLATE },
-  { path: ['ntp'], kind: 'KubeadmConfigTemplate', field: `${TEMPLATE}.ntp`, effect: 'record', note: FOR_NEW_MACHINES },
   SAFEGUARDS,
 ];

@@ -180,8 +180,7 @@ const convertControlPlane = (resources: readonly Resource[], name: string): Desi
       init: convertCommand(config.initConfiguration, timeoutForControlPlane),
       join: convertCommand(config.joinConfiguration),
     }),
-    bootstrap: convertBootstrap(resources, config),
-    ...convertNtp(config.ntp, infrastructure),
+    bootstrap: { ...convertBootstrap(resources, config), ...convertNtp(config.ntp, infrastructure) },
     ...convertHostImage(resources, infrastructure),
     ...convertSafeguards(resources),
   };
@@ -235,8 +234,7 @@ const convertDeployment = (resources: readonly Resource[], name: string): Desire
     infrastructure,
     nodeRegistration: convertNodeRegistration(config.joinConfiguration?.nodeRegistration),
     ...withoutEmpty({ join: convertCommand(config.joinConfiguration), failureDomain: spec.template.spec.failureDomain }),
-    bootstrap: convertBootstrap(resources, config),
-    ...convertNtp(config.ntp, infrastructure),
+    bootstrap: { ...convertBootstrap(resources, config), ...convertNtp(config.ntp, infrastructure) },
     ...convertHostImage(resources, infrastructure),
   };
 };

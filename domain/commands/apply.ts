@@ -47,16 +47,12 @@ export type ApplyRequest = Caller & {
 
 /** Returns a hash of a specification without what `scale` and `rollout restart` set. A cluster that does not exist has a hash too. */
 export function specificationHash(desired: DesiredCluster | undefined): string {
-  return hashWithoutReplicas(desired && mapOwners(desired, (wanted) => ({ ...wanted, rollout: { ...wanted.rollout, after: 0 } })));
+  return canonicalHash(desired && mapOwners(desired, (wanted) => ({ ...wanted, replicas: 0, rollout: { ...wanted.rollout, after: 0 } })));
 }
 
-/** True if the specification has this hash, or no hash is given. The hashes that 0.2.0 has stored leave out only the replicas. */
+/** True if the specification has this hash, or no hash is given. */
 export function hasSpecification(desired: DesiredCluster | undefined, hash: string | undefined): boolean {
-  return hash === undefined || hash === specificationHash(desired) || hash === hashWithoutReplicas(desired);
-}
-
-function hashWithoutReplicas(desired: DesiredCluster | undefined): string {
-  return canonicalHash(desired && mapOwners(desired, (wanted) => ({ ...wanted, replicas: 0 })));
+  return hash === undefined || hash === specificationHash(desired);
 }
 
 /** Creates the cluster that a manifest describes, changes it, or resumes a stopped operation. */

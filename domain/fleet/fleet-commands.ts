@@ -16,7 +16,7 @@ import {
   isDue,
   newestChange,
 } from './fleet-state.ts';
-import { hasSameManifest, mergeMember, type AppliedMember } from './merge-member.ts';
+import { mergeMember, type AppliedMember } from './merge-member.ts';
 
 export type ApplyFleetRequest = FleetOptions & { readonly fleet: DesiredFleet; readonly members: readonly AppliedMember[] };
 
@@ -34,7 +34,7 @@ function apply(before: FleetState | undefined, { fleet, members, ...options }: A
   const merged = new Map(members.map((member) => [member.identity.name, mergeMember(old.get(member.identity.name), member, now)]));
   const waves = fleet.waves.map(({ clusters, ...wave }) => ({ ...wave, members: clusters.flatMap((name) => merged.get(name) ?? []) }));
   const { history = [], version = 0, hold, since = now, told, watchedSince } = before ?? {};
-  const isRepeated = isBusy && members.every((member) => hasSameManifest(old.get(member.identity.name), member));
+  const isRepeated = isBusy && members.every((member) => old.get(member.identity.name)?.manifest === member.manifest);
   const state: FleetState = {
     schemaVersion: 1,
     name: fleet.name,
@@ -98,10 +98,9 @@ function resume(state: FleetState, person: Person, now: number): FleetDecision {
   const waves = state.waves.map((wave) => ({ ...wave, members: wave.members.filter(({ isDropped }) => isDropped !== true) }));
   const resumed = mapMembers({ ...rest, waves, since: now }, (member) => {
     const { hasStopped, isOvertaken, needsApply: _needed, ...others } = member;
-    const { phase, operation, manifest, specification } = member;
-    // `specification` is set once the cluster has accepted the change, while `operation` may be left from an earlier change. Members that
-    // 0.2.0 stored have neither `manifest` nor `specification`, so `operation` decides for them.
-    const isUnsent = phase === 'Failed' && ((manifest === undefined ? operation : specification) === undefined || isOvertaken === true);
+    const { phase, specification } = member;
+    // `specification` is set once the cluster has accepted the change, while `operation` may be left from an earlier change.
+    const isUnsent = phase === 'Failed' && (specification === undefined || isOvertaken === true);
     if (newestChange(member) !== undefined && (hasStopped === true || isUnsent)) {
       return inPhase({ ...others, goesFirst: true, mayResume: true }, 'Pending', now);
     }

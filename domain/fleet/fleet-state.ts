@@ -40,7 +40,7 @@ export type Member = MemberProgress & {
   /** The manifest to send. Undefined if the cluster already matched it at the apply, and once its wave is done. */
   readonly change?: MemberChange;
   /** Hash of its newest manifest. */
-  readonly manifest?: string;
+  readonly manifest: string;
   /** `specificationHash` of the cluster with that manifest. Undefined until the change has been sent. */
   readonly specification?: string;
   /** True if `change` has not been sent, although the cluster is Changing: its operation belongs to an earlier apply. */
@@ -114,16 +114,12 @@ export function isDue({ phase, isOvertaken }: Member): boolean {
   return phase === 'Pending' || (phase === 'Changing' && isOvertaken === true);
 }
 
-export function manifestOf({ manifest, change }: Pick<Member, 'manifest' | 'change'>): string | undefined {
-  return manifest ?? change?.hash;
-}
-
 /**
  * Returns `member.change` if it was made from the member's newest manifest. If the cluster already matched that manifest, `member.change`
  * may still hold the change of an earlier apply.
  */
 export function newestChange(member: Member): MemberChange | undefined {
-  return member.change?.hash === manifestOf(member) ? member.change : undefined;
+  return member.change?.hash === member.manifest ? member.change : undefined;
 }
 
 export function awaitsApproval({ approval, members }: FleetWave): boolean {

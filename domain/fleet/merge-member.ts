@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
-import { inPhase, isDue, manifestOf, type Member, type MemberChange } from './fleet-state.ts';
+import { inPhase, isDue, type Member, type MemberChange } from './fleet-state.ts';
 
 /** A cluster as a fleet's apply names it. It has a `change` if it differs from its manifest, and else its `specification`. */
 export type AppliedMember = Pick<Member, 'manifest' | 'specification'> & {
@@ -13,7 +13,7 @@ export function mergeMember(before: Member | undefined, applied: AppliedMember, 
   const fresh: Member = { ...applied, phase: applied.change === undefined ? 'Done' : 'Pending', since: now, reasons: [] };
   if (before === undefined || before.phase === 'Done') return fresh;
   const { isOvertaken: _overtaken, isDropped: _dropped, needsApply: _needed, isSending: _sending, ...old } = before;
-  const isSame = hasSameManifest(before, applied);
+  const isSame = before.manifest === applied.manifest;
   const { change, ...seen } = applied;
   if (change !== undefined && (change.isIdle !== true || old.phase === 'Pending')) {
     return withChange(before, { ...fresh, change: { ...(isSame && defined({ mayLose: old.change?.mayLose })), ...change } }, isSame);
@@ -31,10 +31,4 @@ function withChange(old: Member, fresh: Member, isSame: boolean): Member {
   if (phase !== 'Changing') return member;
   // If the same change was sent already, the apply has compared the cluster just before.
   return isSame && !isDue(old) ? old : { ...member, phase, since, reasons, isOvertaken: true, ...defined({ operation }) };
-}
-
-/** A fleet of 0.2.0 has no hash for a cluster that matched its manifest, so the manifest is the same if it still does. */
-export function hasSameManifest(before: Member | undefined, applied: AppliedMember): boolean {
-  if (before === undefined) return false;
-  return manifestOf(before) === undefined ? applied.change === undefined : manifestOf(before) === manifestOf(applied);
 }

@@ -49,7 +49,7 @@ function isVoter({ recovery }: ClusterState, machine: Machine): boolean {
   return machine.role === 'control-plane' && mayHaveJoined(machine) && recovery?.lost.includes(machine.name) !== true;
 }
 
-/** Returns version and template hash of the Machine that the step adds or removes, for example "v1.34.4/0f3a52c1d7". */
+/** Returns version and template hash of the Machine that the step adds or removes, for example "v1.34.4/v2:0f3a52c1d7". */
 function templates({ kind, upgrade }: PlannedStep, { version, template }: Machine): Pick<ProjectedStep, 'from' | 'to'> {
   const text = template === undefined ? version : `${version}/${template}`;
   if (upgrade !== undefined) return { from: text, to: `${upgrade.version}/${upgrade.template}` };
@@ -72,7 +72,7 @@ export type ProjectedStep = {
   readonly failureDomain?: string;
   /**
    * Version and template hash of the Machine that is removed (`from`) or added (`to`), for example
-   * "v1.33.13/4f0c9a1b22". An upgrade in place has both.
+   * "v1.33.13/v2:4f0c9a1b22". An upgrade in place has both.
    */
   readonly from?: string;
   readonly to?: string;

@@ -1,15 +1,12 @@
-import { withoutCloudProvider } from '../../api/cloud-controller.ts';
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import type { Machine } from '../state/machine.ts';
 import { canonicalHash } from './canonical-hash.ts';
+import { machineSpec } from './machine-spec.ts';
 import { remember } from '../state/once.ts';
 
 /** What new Machines of an owner are created from. */
 export type MachineTemplate = {
-  /**
-   * Hash of all settings whose change needs a rollout. It leaves out the kubelet's cloud-provider, which earlier
-   * versions dropped from manifests.
-   */
+  /** Hash of the Kubernetes version and of `machineSpec`, for example "v2:0f3a52c1d7". */
   readonly hash: string;
   /** Kubernetes version of new Machines, for example "v1.34.4". */
   readonly version: string;
@@ -20,27 +17,16 @@ export type MachineTemplate = {
   readonly olderEtcd?: true;
 };
 
-/**
- * Returns the template of control-plane Machines. As in Cluster API, it leaves out KubeadmControlPlane's `init`, which
- * only the first Machine uses, and labels, annotations, taints and timeouts, which change without new Machines.
- */
-export const controlPlaneTemplate = remember((controlPlane: DesiredControlPlane, version: string): MachineTemplate => {
-  const {
-    infrastructure,
-    clusterConfiguration: { encryptionAlgorithm, ...others },
-    join,
-    bootstrap,
-    safeguards,
-  } = controlPlane;
-  const joinNodeRegistration = withoutCloudProvider(controlPlane.joinNodeRegistration);
-  // Leaves RSA-2048 out of the hash, because older releases used it as the default without storing it. Otherwise, naming it in a manifest
-  // would replace Machines.
-  const clusterConfiguration = { ...others, encryptionAlgorithm: encryptionAlgorithm === 'RSA-2048' ? undefined : encryptionAlgorithm };
-  return {
-    version,
-    hash: canonicalHash({ version, infrastructure, clusterConfiguration, joinNodeRegistration, join, bootstrap, safeguards }),
-  };
+/** Begins each hash. A release that has to change hashes raises it, and converts the stored ones in a migration. */
+const hashVersion = 'v2';
+
+/** @param version Kubernetes version for new Machines, which may be older than the desired one during an upgrade */
+const templateOf = remember((owner: DesiredControlPlane | DesiredMachineDeployment, version: string): MachineTemplate => {
+  return { version, hash: `${hashVersion}:${canonicalHash({ version, ...machineSpec(owner) })}` };
 });
+
+export const controlPlaneTemplate: (controlPlane: DesiredControlPlane, version: string) => MachineTemplate = templateOf;
+export const workerTemplate: (deployment: DesiredMachineDeployment, version: string) => MachineTemplate = templateOf;
 
 /**
  * Returns the template of temporary control-plane Machines that update etcd to a safe patch release before a minor upgrade. They use
@@ -58,13 +44,6 @@ export function withoutEtcdTag<Desired extends Pick<DesiredControlPlane, 'cluste
   const { imageTag: _tag, ...etcd } = controlPlane.clusterConfiguration.etcd;
   return { ...controlPlane, clusterConfiguration: { ...controlPlane.clusterConfiguration, etcd } };
 }
-
-/** @param version Kubernetes version for new Machines, which may be older than the desired one during an upgrade */
-export const workerTemplate = remember((deployment: DesiredMachineDeployment, version: string): MachineTemplate => {
-  const { infrastructure, join, bootstrap, failureDomain, safeguards } = deployment;
-  const nodeRegistration = withoutCloudProvider(deployment.nodeRegistration);
-  return { version, hash: canonicalHash({ version, infrastructure, nodeRegistration, join, bootstrap, failureDomain, safeguards }) };
-});
 
 /** Returns the hash of the owner's template at the Machine's version. Undefined: the manifest has no such owner. */
 export function templateHash({ controlPlane, machineDeployments }: DesiredCluster, { role, owner, version }: Machine): string | undefined {

@@ -29,7 +29,7 @@ function templateReasons(machine: Machine, { template, infrastructure }: Outdate
   if (machine.version !== template.version) return [`version ${machine.version} → ${template.version}`];
   if (machine.upgrading !== undefined) return [`${describeUpgrade(machine.upgrading)} has begun`];
   if (machine.template === undefined) {
-    // Older Slipway versions recorded no template hash for a Machine, so only its infrastructure can be compared.
+    // `adopt` has found the Machine without learning its settings, so only its infrastructure can be compared.
     return canonicalHash(machine.infrastructure) === canonicalHash(infrastructure) ? [] : ['its infrastructure template has changed'];
   }
   return machine.template === template.hash ? [] : [`template ${machine.template} → ${template.hash}`];

@@ -2,6 +2,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Step } from '../state/step.ts';
 import { canonicalHash } from './canonical-hash.ts';
+import { controlPlaneSpec } from './machine-spec.ts';
 import { type MachineTemplate, templateHash } from './machine-template.ts';
 import type { Published } from '../state/published-hashes.ts';
 import { remember } from '../state/once.ts';
@@ -19,7 +20,8 @@ export function wantedPublished(
 
 const publishedOf = remember(
   ({ controlPlane, machineDeployments, remediation, egress, firewall, oidc }: DesiredCluster, version: string): Published => {
-    const { clusterConfiguration, safeguards, secretsKey } = controlPlane;
+    const { secretsKey } = controlPlane;
+    const { clusterConfiguration, safeguards } = controlPlaneSpec(controlPlane);
     const { dns, imageRepository } = clusterConfiguration;
     const owners = [controlPlane, ...machineDeployments].map(({ name, machineMetadata, taints = [] }) => ({
       name,
@@ -41,7 +43,7 @@ const publishedOf = remember(
 
 /** Returns a hash of the settings that the InstallAddons step applies and that a later manifest may change. */
 export function addonsHash({ resourceSets, controlPlane }: DesiredCluster): string {
-  return canonicalHash({ resourceSets, networkPolicies: controlPlane.safeguards?.networkPolicies });
+  return canonicalHash({ resourceSets, networkPolicies: controlPlaneSpec(controlPlane).safeguards?.networkPolicies });
 }
 
 /** Value of `Published.detector` if node-problem-detector is not installed. */

@@ -1,10 +1,10 @@
-import { withoutCloudProvider } from '../../api/cloud-controller.ts';
 import type { BootstrapFile, DesiredCluster, DesiredControlPlane, DesiredMachineDeployment, ExtraArgs } from '../../api/desired-cluster.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import type { Machine, TemplateParts } from '../state/machine.ts';
 import { once } from '../state/once.ts';
 import { findOwner } from '../state/owner.ts';
 import { canonicalHash } from './canonical-hash.ts';
+import { controlPlaneSpec, machineSpec, workerSpec } from './machine-spec.ts';
 import { templateHash } from './machine-template.ts';
 
 /** Splits a template into parts, to tell what a change restarts on a Machine and what needs a new one (ADR 48). */
@@ -41,10 +41,11 @@ export const templateParts = once((owner: Owner): TemplateParts => {
 });
 
 function nodeParts(owner: Owner) {
-  const { infrastructure, join, safeguards = {} } = owner;
-  const { files, kubeletConfiguration, verbosity: _verbosity, ...bootstrap } = owner.bootstrap;
-  const isWorker = 'nodeRegistration' in owner;
-  const { kubeletExtraArgs: args } = withoutCloudProvider(isWorker ? owner.nodeRegistration : owner.joinNodeRegistration);
+  const spec = machineSpec(owner);
+  const { infrastructure, join, safeguards = {} } = spec;
+  const { files, kubeletConfiguration, verbosity: _verbosity, ...bootstrap } = spec.bootstrap;
+  const isWorker = 'nodeRegistration' in spec;
+  const { kubeletExtraArgs: args } = isWorker ? spec.nodeRegistration : spec.joinNodeRegistration;
   const ofKubelet = files.filter(({ path }) => path.includes('kubelet') || isBelow(path, Object.values(args).flat()));
   // Appended text cannot be taken back. A worker's other files are for programs that Slipway does not know how to restart.
   const isFixed = (file: BootstrapFile): boolean =>
@@ -68,12 +69,14 @@ function nodeParts(owner: Owner) {
   };
 }
 
-function workerParts({ failureDomain, nodeRegistration }: DesiredMachineDeployment) {
+function workerParts(deployment: DesiredMachineDeployment) {
+  const { failureDomain, nodeRegistration } = workerSpec(deployment);
   return { failureDomain, 'nodeRegistration.taints': nodeRegistration.taints };
 }
 
 function controlPlaneParts(controlPlane: DesiredControlPlane) {
-  const { bootstrap, init, join, joinNodeRegistration, safeguards = {} } = controlPlane;
+  const { init } = controlPlane;
+  const { bootstrap, clusterConfiguration, join, joinNodeRegistration, safeguards = {} } = controlPlaneSpec(controlPlane);
   const {
     apiServer: { certSANs, ...apiServer },
     controllerManager,
@@ -81,7 +84,7 @@ function controlPlaneParts(controlPlane: DesiredControlPlane) {
     etcd,
     dns: _dns,
     ...others
-  } = controlPlane.clusterConfiguration;
+  } = clusterConfiguration;
   const { extraArgs, extraEnvs, serverCertSANs, peerCertSANs, ...image } = etcd;
   const { nodeLimits: _limits, privateFiles: _files, networkPolicies: _policies, ...ofApiServer } = safeguards;
   const pod = (name: StaticPod, settings: typeof scheduler, guards?: unknown) => {

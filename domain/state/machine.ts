@@ -30,7 +30,7 @@ export type Machine = SshReach & {
   readonly owner: string;
   /** Kubernetes version of the Machine, for example "v1.34.4". */
   readonly version: string;
-  /** Hash of the template that the Machine was created from or upgraded to. Undefined in records of older Slipway versions. */
+  /** Hash of the template that the Machine was created from or upgraded to. Undefined: `adopt` found the Machine and knows none. */
   readonly template?: string;
   /** The parts of that template. Set only while the manifest has other settings. */
   readonly parts?: TemplateParts;

@@ -25,8 +25,8 @@ export const installAddonsStep = defineStep({
   record: {
     done(state, step, { hasWorkloads }: AddonsResult) {
       const { earlierSets, ...rest } = recordAwaitedSets(state, step, hasWorkloads === true);
-      // The manifest may have changed during the step. Older releases recorded no hash to compare, so their result is accepted.
-      const addonsReady = step.beforeCharts !== true && [undefined, addonsHash(state.desired)].includes(step.brings);
+      // The manifest may have changed during the step.
+      const addonsReady = step.beforeCharts !== true && step.brings === addonsHash(state.desired);
       return { ...rest, addonsReady, ...(!addonsReady && earlierSets && { earlierSets }) };
     },
   },

@@ -1,5 +1,6 @@
 import { oneShape } from './003-one-shape.ts';
+import { machineHashes } from './004-machine-hashes.ts';
 import type { Migration } from './migration.ts';
 
 /** All migrations, oldest first. */
-export const migrations: readonly Migration[] = [oneShape];
+export const migrations: readonly Migration[] = [oneShape, machineHashes];

@@ -35,6 +35,7 @@ test('a fleet goes on from the store after its workflow is lost, waits for an ap
   const admitted = await ask('admitClusters', { manifests: ['early', 'late'].map((name) => simulatedDesired(name, 1, 0)) });
   const members = admitted.map(({ desired, placement }) => ({
     identity: { ...placement, name: desired.name },
+    manifest: '',
     change: { desired, hash: '' },
   }));
   const waves = ['early', 'late'].map((name) => ({ name, clusters: [name], maxConcurrency: 1, soakMs: 1, approval: name === 'late' }));
@@ -52,7 +53,7 @@ test('a fleet goes on from the store after its workflow is lost, waits for an ap
   expect(await until('late', () => true)).toMatchObject({ phase: 'Provisioned' });
 
   await env().client.workflow.getHandle(clusterWorkflowId('early')).terminate();
-  const again = members.map(({ identity, change }) => ({ identity, ...(identity.name === 'late' && { change }) }));
+  const again = members.map(({ change, ...member }) => ({ ...member, ...(member.identity.name === 'late' && { change }) }));
   await sendToFleet(session, 'shop', 'apply', { actor, onFailure: 'block', fleet: { name: 'shop', waves }, members: again });
   await expect.poll(async () => (await fetchFleet(session, 'shop')).clusters[0]?.reasons.join()).toContain('it has no workflow');
   expect(await fetchFleet(session, 'shop')).toMatchObject({ phase: 'Running' });

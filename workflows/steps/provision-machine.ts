@@ -52,7 +52,8 @@ export async function provision(input: OnNewMachine, run: StepRun<'add-on images
 /** Runs before the software is installed, because a mount may become containerd's store. */
 async function setUpServer(input: OnMachine, { phase, warn }: StepRun): Promise<void> {
   const task = machineTask(input);
-  const { ntp, bootstrap } = findOwner(input.desired, task.machine) ?? {};
+  const { bootstrap } = findOwner(input.desired, task.machine) ?? {};
+  const ntp = bootstrap?.ntp;
   if (ntp !== undefined) warn(await phase('NTP', ({ remote }) => remote.setUpNtp({ ...task, ...ntp })));
   if (bootstrap?.diskSetup === undefined) return;
   const disks = { ...bootstrap.diskSetup, mounts: bootstrap.mounts ?? [] };

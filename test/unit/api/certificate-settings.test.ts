@@ -42,14 +42,9 @@ describe('certificate settings in v1beta2', () => {
     expect(clusterWith(defaults)).toEqual(clusterOf());
   });
 
-  test('setting encryptionAlgorithm to its implicit default RSA-2048 replaces no Machine, but RSA-4096 does', () => {
-    const plain = clusterOf().controlPlane;
-    const rsa = clusterWith({ encryptionAlgorithm: 'RSA-2048' }).controlPlane;
-    const large = clusterWith({ encryptionAlgorithm: 'RSA-4096' }).controlPlane;
-    expect([plain, rsa].map((controlPlane) => controlPlane.clusterConfiguration.encryptionAlgorithm)).toEqual([undefined, 'RSA-2048']);
-    const hashOf = (controlPlane: typeof plain) => controlPlaneTemplate(controlPlane, controlPlane.version).hash;
-    expect(hashOf(rsa)).toBe(hashOf(plain));
-    expect(hashOf(large)).not.toBe(hashOf(plain));
+  test('another encryptionAlgorithm replaces the control planes', () => {
+    const clusters = [clusterOf(), ...['RSA-2048', 'RSA-4096'].map((encryptionAlgorithm) => clusterWith({ encryptionAlgorithm }))];
+    expect(new Set(clusters.map(({ controlPlane }) => controlPlaneTemplate(controlPlane, controlPlane.version).hash)).size).toBe(3);
   });
 
   test.for([

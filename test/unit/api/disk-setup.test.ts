@@ -72,7 +72,7 @@ test('overwrite without a partition gets a warning, because it erases nothing', 
 test('ntp replaces no Machine, and a server that is no name or address is left out with a warning', () => {
   const servers = ['NTP.example.com.', '192.0.2.1', '2001:db8::1'];
   const { cluster, warnings } = parseGoodFields(onHosts('ntp', { servers: [...servers, 'a\nallow all'] }));
-  expect([cluster.controlPlane.ntp, cluster.machineDeployments[0]?.ntp]).toEqual([{ servers }, { servers }]);
+  expect([cluster.controlPlane.bootstrap.ntp, cluster.machineDeployments[0]?.bootstrap.ntp]).toEqual([{ servers }, { servers }]);
   expect(warnings).toEqual(Array(2).fill(expect.stringContaining('ntp.servers[3]')));
   expect(compareDesired(plain, cluster).map(({ effect }) => effect)).toEqual(['record', 'record']);
   expect(rolloutId(cluster)).toBe(rolloutId(plain));

@@ -146,6 +146,7 @@ async function rollOutFleet(_world: SimulatedWorld, fleet: string): Promise<void
   const admitted = await ask('admitClusters', { manifests: names.map((name) => simulatedDesired(name, 1, 0)) });
   const members = admitted.map(({ desired, placement }) => ({
     identity: { ...placement, name: desired.name },
+    manifest: '',
     change: { desired, hash: '' },
   }));
   const waves = names.map((name) => ({ name, clusters: [name], maxConcurrency: 1, soakMs: 1, approval: name === 'late' }));

@@ -138,7 +138,7 @@ test('only the wave that waits can be approved', () => {
 
 test('a fleet that is at work refuses the manifests of altogether other clusters', () => {
   const fleet = { name: 'shop', waves: [] };
-  const members = [{ identity: { name: 'z', uid: 'z', installation: 'here' } }];
+  const members = [{ identity: { name: 'z', uid: 'z', installation: 'here' }, manifest: 'z' }];
   expect(fleetCommands.apply(begun, { actor, onFailure: 'block', fleet, members }, now)).toMatchObject({ refusal: 'Conflict' });
 });
 

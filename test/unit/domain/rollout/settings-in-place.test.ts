@@ -128,7 +128,7 @@ test.for<readonly [Change, readonly string[]]>([
     ['ends Pods', 'ignore it'],
   ],
   [{ init: { skipPhases: ['addon/kube-proxy'] } }, ['a running cluster ignores it']],
-  [{ ntp: { servers: [] } }, ['only new ones get it']],
+  [{ bootstrap: { ...bootstrap, ntp: { servers: [] } } }, ['only new ones get it']],
 ])('the plan says what else a change does, or that it does nothing: %j', ([controlPlane, words]) => {
   const after = changed(lone.desired, { controlPlane });
   expect([...warnOfArguments(lone.desired, after), ...warnOfIgnored(lone.desired, after)]).toEqual(

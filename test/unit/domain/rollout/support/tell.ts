@@ -159,7 +159,7 @@ function describeWaits(waiting: readonly Wait[]): readonly string[] {
 
 /** Removes template hashes from the reasons, because they change with every new field of a template. */
 function describeReasons(reasons: readonly string[]): string {
-  return reasons.map((reason) => reason.replaceAll(/template [0-9a-f]{10} → [0-9a-f]{10}/g, 'its template has changed')).join('; ');
+  return reasons.map((reason) => reason.replaceAll(/template v2:[0-9a-f]{10} → v2:[0-9a-f]{10}/g, 'its template has changed')).join('; ');
 }
 
 function describeCounts(world: World): string {
