@@ -1,10 +1,10 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
+import { checkDuration, parseDuration } from '../api/validation/durations.ts';
 import { defined } from '../api/defined.ts';
 import { UsageError } from '../client/errors.ts';
 import type { OnFailure } from '../domain/state/operation.ts';
 import { parseNameOf } from './arguments/resources.ts';
 import { planOutputOption, type PlanOutputFlags } from './output.ts';
-import { parseDuration } from './render/age.ts';
 
 /** The --reason flag, shared by all commands that change something or issue a credential. */
 export const reasonFlag = ['--reason <text>', 'reason to record in the history'] as const;
@@ -82,9 +82,10 @@ export function reasonArgument(text: string): string {
   throw new UsageError({ what: '--reason is empty: the history needs a reason', unchanged: 'nothing was sent' });
 }
 
+/** Parses a duration as manifests write it, to whole milliseconds. No flag has a use for zero. */
 export function durationArgument(text: string): number {
-  const duration = parseDuration(text);
-  if (duration === undefined) throw new InvalidArgumentError('use for example 90s, 10m or 1h30m.');
+  const duration = Math.round(parseDuration(text) ?? 0);
+  if (duration === 0 || checkDuration(text) !== undefined) throw new InvalidArgumentError('use for example 90s, 10m or 1h30m.');
   return duration;
 }
 

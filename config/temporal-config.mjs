@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { loadClientConnectConfig } from '@temporalio/envconfig';
+import { decodeText } from '../api/decode-text.mjs';
 import { readVariable } from '../api/environment.mjs';
 import { ownerProfilePath } from './tool-paths.mjs';
 
@@ -62,7 +63,7 @@ export function readVariableFile(variable, env = process.env) {
   let reason = 'it is no file of at most 64 KiB';
   try {
     const file = statSync(path);
-    if (file.isFile() && file.size <= largestFile) return readFileSync(path, 'utf8').trim();
+    if (file.isFile() && file.size <= largestFile) return decodeText(readFileSync(path)).trim();
   } catch (error) {
     reason = error instanceof Error && 'code' in error ? String(error.code) : 'an unknown error';
   }
@@ -76,8 +77,9 @@ export function readVariableFile(variable, env = process.env) {
  */
 function loadProfile() {
   const profile = process.env['TEMPORAL_PROFILE'];
+  const file = process.env['TEMPORAL_CONFIG_FILE'];
   try {
-    return loadClientConnectConfig();
+    return loadClientConnectConfig(file && existsSync(file) ? { configSource: { data: decodeText(readFileSync(file)) } } : {});
   } catch (error) {
     if (error instanceof Error && 'codeblock' in error && 'line' in error) {
       // oxlint-disable-next-line preserve-caught-error -- the parser's error quotes lines of the file, which may hold an API key

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runProgram } from './run-program.ts';
+import { runTool } from './run-tool.ts';
 
 /** Returns the disk image from which cloud-init's NoCloud source reads a machine's host name and user data. `more` maps file names to texts. */
 export async function makeSeed(
@@ -17,7 +17,7 @@ export async function makeSeed(
     for (const [name, text] of Object.entries({ 'user-data': userData, ...more })) {
       await writeFile(join(folder, name), text, { mode: 0o600 });
     }
-    return await runProgram('xorriso', ['-as', 'mkisofs', '-quiet', '-volid', 'cidata', '-joliet', '-rock', folder]);
+    return await runTool('xorriso', ['-as', 'mkisofs', '-quiet', '-volid', 'cidata', '-joliet', '-rock', folder]);
   } finally {
     await rm(folder, { recursive: true });
   }

@@ -3,6 +3,7 @@
 import { EventEmitter, once } from 'node:events';
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { compareNumbered } from '../api/compare-numbered.mjs';
 import { versions } from '../api/versions.mjs';
 import { cacheDir, partDir, platformOf } from '../config/tool-paths.mjs';
 import { goProblem } from './problems.mjs';
@@ -34,7 +35,7 @@ const downloadedRoot = () => partDir({ part: 'go', version: versions.go });
  */
 export async function findGo() {
   const found = /go(\d+\.\d+(?:\.\d+)?)/.exec((await tryCommand('go', ['version'])) ?? '')?.[1];
-  if (found !== undefined && compareGoVersions(found, versions.go) >= 0) {
+  if (found !== undefined && compareNumbered(found, versions.go) >= 0) {
     const caches = (await tryCommand('go', ['env', 'GOCACHE']))?.trim() || cacheDir();
     return { go: (args, options) => runCommand('go', args, options), found, caches };
   }
@@ -96,17 +97,4 @@ export function buildInTurn(go) {
     before = Promise.race([once(progress, 'compiled'), build.catch(() => undefined)]);
     return build;
   };
-}
-
-/**
- * @param {string} left
- * @param {string} right
- */
-export function compareGoVersions(left, right) {
-  const [a, b] = [left, right].map((version) => version.split('.').map(Number));
-  for (let index = 0; index < 3; index += 1) {
-    const difference = (a?.[index] ?? 0) - (b?.[index] ?? 0);
-    if (difference !== 0) return difference;
-  }
-  return 0;
 }

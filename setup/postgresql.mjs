@@ -2,6 +2,7 @@
 /** Finds PostgreSQL's server, which Slipway's tests start for the store. Installs it only if this user is allowed to. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { compareNumbered } from '../api/compare-numbered.mjs';
 import { exitCodes, SetupProblem } from './problems.mjs';
 import { foldersOnPath, isProgram } from './run-command.mjs';
 
@@ -18,7 +19,7 @@ export function findPostgresql(env = process.env, parents = installations) {
   const installed = parents.filter(existsSync).flatMap((parent) =>
     readdirSync(parent)
       .filter((name) => /^(postgresql@)?\d+$/.test(name))
-      .toSorted((a, b) => b.localeCompare(a, 'en', { numeric: true }))
+      .toSorted((a, b) => compareNumbered(b, a))
       .map((name) => join(parent, name, 'bin')),
   );
   return [...foldersOnPath(env), ...installed].find((folder) => ['initdb', 'postgres'].every((name) => isProgram(join(folder, name))));

@@ -1,11 +1,10 @@
 import type { Logger, WorkflowBundleOption } from '@temporalio/worker';
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { z } from 'zod';
 import { readBundle, workflowsBundle, writeBundle } from '../packaging/kept-bundle.mjs';
+import { runProgram } from '../config/run-program.mjs';
 
 const workflowsPath = fileURLToPath(new URL('../workflows/all.ts', import.meta.url));
 
@@ -26,7 +25,9 @@ export async function bundleWorkflows(logger: Logger): Promise<string> {
   if (kept !== undefined) return kept;
   // Runs the workflow bundler in a child process, because the worker would never get the bundler's memory back.
   const bundler = join(root, 'packaging', 'workflow-code.mjs');
-  const { stdout: code } = await promisify(execFile)(process.execPath, [bundler, workflowsPath], { maxBuffer: Infinity });
+  const { stdout, stderr, problem } = await runProgram(process.execPath, [bundler, workflowsPath]);
+  if (problem !== undefined) throw new Error(`the workflows' bundler ${problem}: ${stderr}`);
+  const code = stdout.toString();
   try {
     writeBundle(root, workflowsBundle, { modules: [...modulesOf(code), bundler, join(root, 'package-lock.json')], code });
   } catch (error) {

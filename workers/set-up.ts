@@ -1,18 +1,15 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { AdmissionRefusedError } from '../activities/runtime/request-errors.ts';
 import { toolPath } from '../config/tool-paths.mjs';
+import { runProgram } from '../config/run-program.mjs';
 
 const program = fileURLToPath(new URL('../setup/main.mjs', import.meta.url));
 
 /** Runs set-up, and returns the end of what it printed if it failed. Parallel calls wait for each other at set-up's lock. */
-export function setUp(flags: readonly string[]): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    execFile(process.execPath, [program, ...flags], (error, _stdout, stderr) =>
-      resolve(error === null ? undefined : stderr.trim().slice(-1500)),
-    );
-  });
+export async function setUp(flags: readonly string[]): Promise<string | undefined> {
+  const { stderr, problem } = await runProgram(process.execPath, [program, ...flags]);
+  return problem && (stderr.trim().slice(-1500) || problem);
 }
 
 /** Returns the path of helm. The first time, set-up installs it. */

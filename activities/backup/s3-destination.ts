@@ -12,6 +12,7 @@ import { Upload } from '@aws-sdk/lib-storage';
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { getCACertificates } from 'node:tls';
+import { decodeText } from '../../api/decode-text.mjs';
 import { defined } from '../../api/defined.ts';
 import { readFirst, readUpTo } from '../../api/read/read-up-to.ts';
 import type { BackupDestination, StoredObject } from '../seams/backup-destination.ts';
@@ -201,7 +202,7 @@ function readOwnAuthorities(path: string | undefined): OwnAuthorities {
     ),
   });
   try {
-    const bundle = readFileSync(path, 'utf8');
+    const bundle = decodeText(readFileSync(path));
     if (!bundle.includes('-----BEGIN CERTIFICATE-----')) return refuse('holds no certificate in PEM');
     return { ca: [...getCACertificates('default'), bundle] };
   } catch (error) {

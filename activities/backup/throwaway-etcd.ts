@@ -1,17 +1,14 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { access, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { z } from 'zod';
+import { runProgram } from '../../config/run-program.mjs';
 import type { SnapshotFacts } from '../../domain/backup/backup-manifest.ts';
 import type { RestoredSnapshot } from '../../domain/backup/backup-view.ts';
 import { isCorruption, reasonOfEtcdutl } from '../../domain/backup/etcdutl-answer.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { BackupDamagedError, RestoreNotTriedError } from './errors.ts';
 import type { Scratch } from './scratch.ts';
-
-const execute = promisify(execFile);
 
 /** Socket of the temporary etcd, in its folder. */
 export const etcdSocket = 'unix://client:1';
@@ -126,9 +123,9 @@ export async function startEtcd(request: EtcdRequest, flags: readonly string[] =
 }
 
 async function run({ scratch, signal }: EtcdRequest, program: string, args: readonly string[]): Promise<string> {
-  const running = execute(program, args, { cwd: scratch.folder, env: {}, signal, maxBuffer: 16 * 1024 * 1024 });
-  scratch.adopt(running.child);
-  return (await running).stdout;
+  const { stdout, stderr, problem } = await runProgram(program, args, { cwd: scratch.folder, env: {}, signal, onStart: scratch.adopt });
+  if (problem === undefined) return stdout.toString();
+  throw Object.assign(new Error(`${program} ${problem}: ${lastLines(stderr, 3)}`), { stderr });
 }
 
 function etcdctl(request: EtcdRequest, ...args: readonly string[]): Promise<string> {

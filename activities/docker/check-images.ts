@@ -1,4 +1,5 @@
 import type Dockerode from 'dockerode';
+import { compareNumbered } from '../../api/compare-numbered.mjs';
 import { knownReleases } from '../../api/kubernetes-releases.mjs';
 import { demoImageLabel, nftImageLabel } from '../../api/versions.mjs';
 import { unknownReason } from '../../domain/version/known-versions.ts';
@@ -19,7 +20,7 @@ export async function listNodeVersions(docker: Dockerode, signal?: AbortSignal):
     .filter((tag) => tag.startsWith(`${nodeRepository}:`))
     .map((tag) => tag.slice(nodeRepository.length + 1))
     .filter((tag) => /^v\d+\.\d+\.\d+/.test(tag));
-  return [...new Set(versions)].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return [...new Set(versions)].sort(compareNumbered);
 }
 
 /**

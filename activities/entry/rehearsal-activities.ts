@@ -1,9 +1,9 @@
-import { execFile } from 'node:child_process';
 import { revealSecret } from '../store/reveal-secret.ts';
 import { settingsOfManifest, type Files } from '../backup-server/server-settings.ts';
 import { BackupNotOpenedError, type ServerTools, type ServingDeps, readEverything, serveBackup } from '../backup-server/serve-backup.ts';
 import type { DesiredCluster, ExtraArgs } from '../../api/desired-cluster.ts';
 import type { ReadBackup } from '../backup/read-backup.ts';
+import { runProgram } from '../../config/run-program.mjs';
 import type { Rehearsal } from '../../domain/rollout/rehearsal.ts';
 import { TemporaryServerError } from '../backup/scratch.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
@@ -80,16 +80,9 @@ async function revealFiles(deps: Deps, { controlPlane }: DesiredCluster): Promis
 }
 
 /** Lets a program parse all flags, also those that it must not act on. With --version, it ends before it acts on any. */
-function parseFlags(tools: ServerTools, program: keyof ServerTools, flags: ExtraArgs): Promise<void> {
+async function parseFlags(tools: ServerTools, program: keyof ServerTools, flags: ExtraArgs): Promise<void> {
   const args = [...extraArgs(flags).map(writeFlag), '--version'];
-  return new Promise((resolve, reject) => {
-    execFile(tools[program], args, { env: {}, signal: cancellationSignal() }, (error, _stdout, stderr) => {
-      if (error === null) resolve();
-      else {
-        reject(
-          typeof error.code === 'number' ? new TemporaryServerError(`${program} refuses its arguments: ${findLastWords(stderr)}`) : error,
-        );
-      }
-    });
-  });
+  const { stderr, status, problem } = await runProgram(tools[program], args, { env: {}, signal: cancellationSignal() });
+  if (status === undefined) throw new Error(`${program} ${problem}`);
+  if (status !== 0) throw new TemporaryServerError(`${program} refuses its arguments: ${findLastWords(stderr)}`);
 }

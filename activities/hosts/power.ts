@@ -1,5 +1,4 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { runProgram } from '../../config/run-program.mjs';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { HostPower } from '../../api/host-pool.ts';
 import type { Host } from '../../domain/hosts/host.ts';
@@ -43,19 +42,9 @@ export async function switchOnAgain(host: Host, signal: AbortSignal): Promise<vo
 export async function runPower({ name, power }: Host, what: keyof HostPower, signal: AbortSignal): Promise<string> {
   const [program, ...args] = power?.[what] ?? [];
   if (program === undefined) return '';
-  try {
-    return (await promisify(execFile)(program, args, { signal, timeout: timeoutMs })).stdout;
-  } catch (error) {
-    signal.throwIfAborted();
-    // Names only the program, because the arguments may contain a password.
-    const said = error instanceof Error && 'stderr' in error ? String(error.stderr).trim().slice(-500) : '';
-    throw new HostPowerError(name, what, `${program} ${explain(error)}${said === '' ? '' : `: ${scrub(said)}`}`);
-  }
-}
-
-function explain(error: unknown): string {
-  if (!(error instanceof Error)) return 'cannot be run';
-  if ('killed' in error && error.killed === true) return `did not end within ${timeoutMs / 1000} s`;
-  const code = 'code' in error ? error.code : undefined;
-  return typeof code === 'number' ? `ended with status ${code}` : `cannot be run (${String(code)})`;
+  const { stdout, stderr, problem } = await runProgram(program, args, { signal, timeoutMs });
+  if (problem === undefined) return stdout.toString();
+  // Names only the program, because the arguments may contain a password.
+  const said = stderr.trim().slice(-500);
+  throw new HostPowerError(name, what, `${program} ${problem}${said === '' ? '' : `: ${scrub(said)}`}`);
 }

@@ -1,11 +1,10 @@
-import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { connect, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
-import { promisify } from 'node:util';
 import type { HttpGet, Probe } from '../../api/probe.ts';
+import { runProgram } from '../../config/run-program.mjs';
 import type { ProbeResult } from '../../domain/health/judge-probes.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import { describeAddress } from '../../domain/network/reach.ts';
@@ -79,15 +78,10 @@ async function get(socket: Duplex, { address }: Target, { scheme, port, path, ht
 /** Runs the program ping, because Node.js has no ICMP sockets. */
 async function ping({ address, jump }: Target, signal: AbortSignal): Promise<ProbeResult> {
   if (jump !== undefined) return { outcome: 'unsent', reason: 'a ping cannot pass a jump host' };
-  try {
-    await promisify(execFile)('ping', ['-n', '-c', '1', '--', address], { signal });
-    return passed;
-  } catch (error) {
-    signal.throwIfAborted();
-    const code = codeOf(error);
-    if (code === 1) return { outcome: 'failed', reason: 'no reply' };
-    return { outcome: 'unsent', reason: code === 'ENOENT' ? 'ping is not installed' : `ping ended with ${String(code)}` };
-  }
+  const { status, problem, isMissing } = await runProgram('ping', ['-n', '-c', '1', '--', address], { signal });
+  if (problem === undefined) return passed;
+  if (status === 1) return { outcome: 'failed', reason: 'no reply' };
+  return { outcome: 'unsent', reason: isMissing ? 'ping is not installed' : `ping ${problem}` };
 }
 
 function codeOf(error: unknown): string | number | undefined {

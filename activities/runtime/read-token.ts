@@ -1,4 +1,5 @@
 import { createReadStream } from 'node:fs';
+import { decodeText } from '../../api/decode-text.mjs';
 import { readUpTo } from '../../api/read/read-up-to.ts';
 
 /** Maximum bytes of a bearer token. HTTP servers accept no header this long. */
@@ -13,5 +14,5 @@ export async function readToken(file: string, variable: string): Promise<string>
     throw new Error(`the token could not be read from ${file} (${variable})`);
   });
   if (token === undefined) throw new Error(`${file} (${variable}) is too long for a token`);
-  return new TextDecoder().decode(token).trim();
+  return decodeText(token).trim();
 }

@@ -1,4 +1,5 @@
-import { execFile } from 'node:child_process';
+import { decodeText } from '../../api/decode-text.mjs';
+import { runProgram } from '../../config/run-program.mjs';
 import { StoreKeyFileError } from './errors.ts';
 import { decodeKey, readKeyFile, type StoreKey } from './store-key.ts';
 
@@ -30,17 +31,8 @@ export function describeSource(source: KeySource): string {
 }
 
 /** The error quotes neither the command nor its output, because each of them may contain a secret. */
-function runKeyCommand(command: string): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = execFile('/bin/sh', ['-c', command], { timeout: COMMAND_TIMEOUT_MS, killSignal: 'SIGKILL' }, (error, stdout) => {
-      if (error === null) return resolve(stdout);
-      const how =
-        error.killed === true
-          ? `did not end within ${COMMAND_TIMEOUT_MS / 1000} s`
-          : `failed (${error.signal ?? `exit status ${error.code}`})`;
-      reject(new StoreKeyFileError(`SLIPWAY_STORE_KEY_COMMAND ${how}. Nothing was changed. Run it by hand to see why.`));
-    });
-    // Closes standard input, so that a key command which prompts for a passphrase fails at once.
-    child.stdin?.end();
-  });
+async function runKeyCommand(command: string): Promise<string> {
+  const { stdout, problem } = await runProgram('/bin/sh', ['-c', command], { timeoutMs: COMMAND_TIMEOUT_MS });
+  if (problem === undefined) return decodeText(stdout);
+  throw new StoreKeyFileError(`SLIPWAY_STORE_KEY_COMMAND ${problem}. Nothing was changed. Run it by hand to see why.`);
 }

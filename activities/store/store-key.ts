@@ -2,6 +2,7 @@ import { createPrivateKey, createSecretKey, randomBytes, type KeyObject } from '
 import { open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
+import { decodeText } from '../../api/decode-text.mjs';
 import { createSealingKeyPair } from '../../api/secrets/sealed-box.ts';
 import { createFile, ensureFolder, ifExists } from './atomic-files.ts';
 import { StoreKeyFileError } from './errors.ts';
@@ -85,7 +86,7 @@ async function readPrivateFile(path: string): Promise<string | undefined> {
       `the store's key file ${path} is readable by other users (mode ${(mode & 0o777).toString(8).padStart(4, '0')}). Nothing was read. Run: chmod 600 ${path} – and consider who could have copied it.`,
     );
   }
-  return await file.readFile('utf8');
+  return decodeText(await file.readFile());
 }
 
 /** Parses the content of a key file. `origin` says where it came from. @throws StoreKeyFileError */

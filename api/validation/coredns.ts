@@ -1,8 +1,9 @@
+import { compareNumbered } from '../compare-numbered.mjs';
 import { kubernetesMinors } from '../kubernetes-releases.mjs';
 import { parseVersion } from './versions.ts';
 import type { Check, Wrong } from './wrong.ts';
 
-const RELEASE = /^v?(\d{1,4})\.(\d{1,4})\.(\d{1,4})$/;
+const RELEASE = /^v?(\d{1,4}\.\d{1,4}\.\d{1,4})$/;
 
 /** Requires a version number as the image tag of CoreDNS, because kubeadm reads from the tag which version it upgrades from. */
 export const checkDnsTag: Check<string> = (tag) =>
@@ -24,9 +25,8 @@ export const defaultCoreDns = (kubernetesVersion: string): string | undefined =>
 
 /** Compares two versions of CoreDNS: negative if the first is older; undefined if one is not a version. */
 export const compareDnsTags = (first: string, second: string): number | undefined => {
-  const [a, b] = [first, second].map((tag) => RELEASE.exec(tag)?.slice(1).map(Number));
-  if (a === undefined || b === undefined) return undefined;
-  return a.map((part, index) => part - (b[index] ?? 0)).find((difference) => difference !== 0) ?? 0;
+  const [a, b] = [first, second].map((tag) => RELEASE.exec(tag)?.[1]);
+  return a === undefined || b === undefined ? undefined : compareNumbered(a, b);
 };
 
 /** Refuses a version of CoreDNS that kubeadm of this Kubernetes version could not upgrade. */

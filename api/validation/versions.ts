@@ -1,3 +1,4 @@
+import { compareNumbered } from '../compare-numbered.mjs';
 import { kubernetesMinors, newestRelease } from '../kubernetes-releases.mjs';
 import type { Check, Wrong } from './wrong.ts';
 
@@ -36,17 +37,7 @@ const comparePrereleases = (a: string, b: string): number => {
   // A release comes after its own pre-releases.
   if (a === '') return 1;
   if (b === '') return -1;
-  const [left, right] = [a.split('.'), b.split('.')];
-  for (const [index, part] of left.entries()) {
-    const other = right[index];
-    if (other === undefined) return 1;
-    if (part === other) continue;
-    const numeric = [part, other].map((text) => /^\d+$/.test(text));
-    if (numeric[0] && numeric[1]) return Number(part) - Number(other);
-    if (numeric[0] !== numeric[1]) return numeric[0] ? -1 : 1;
-    return part < other ? -1 : 1;
-  }
-  return -1;
+  return compareNumbered(a, b);
 };
 
 export const checkVersion: Check<string> = (text) => {

@@ -1,4 +1,5 @@
 import { createReadStream } from 'node:fs';
+import { decodeText } from '../../api/decode-text.mjs';
 import { readUpTo } from '../../api/read/read-up-to.ts';
 import { seal } from '../../api/secrets/sealed-box.ts';
 import { messageOf, UsageError } from '../../client/errors.ts';
@@ -21,7 +22,7 @@ export async function readKeyFile(path: string): Promise<string> {
   }
   try {
     const bytes = await readUpTo(createReadStream(path), LARGEST_KEY_FILE);
-    if (bytes !== undefined) return new TextDecoder().decode(bytes);
+    if (bytes !== undefined) return decodeText(bytes);
   } catch (cause) {
     throw new UsageError({
       what: `the key file ${path} cannot be read: ${messageOf(cause)}`,

@@ -1,10 +1,7 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { promisify } from 'node:util';
 import { GeneralError, SetupError } from '../../client/errors.ts';
 import { toolPath } from '../../config/tool-paths.mjs';
-
-const run = promisify(execFile);
+import { runProgram } from '../../config/run-program.mjs';
 
 export type Kubectl = (args: readonly string[], timeoutMs?: number) => Promise<string>;
 
@@ -13,17 +10,12 @@ export function createKubectl(kubeconfig: string): Kubectl {
   const path = toolPath('kubectl');
   if (!existsSync(path)) throw new SetupError({ what: 'kubectl is not built yet', where: path, next: ['slipway setup'] });
   return async (args, timeoutMs = 60_000) => {
-    try {
-      const { stdout } = await run(path, ['--kubeconfig', kubeconfig, ...args], { timeout: timeoutMs, maxBuffer: 16 * 1024 * 1024 });
-      return stdout;
-    } catch (cause) {
-      const stderr = cause instanceof Error && 'stderr' in cause ? String(cause.stderr) : '';
-      throw new GeneralError({
-        what: `kubectl ${args.slice(0, 3).join(' ')} failed`,
-        where: `${path} --kubeconfig ${kubeconfig}`,
-        evidence: stderr === '' ? String(cause) : stderr,
-        cause,
-      });
-    }
+    const { stdout, stderr, problem } = await runProgram(path, ['--kubeconfig', kubeconfig, ...args], { timeoutMs });
+    if (problem === undefined) return stdout.toString();
+    throw new GeneralError({
+      what: `kubectl ${args.slice(0, 3).join(' ')} failed`,
+      where: `${path} --kubeconfig ${kubeconfig}`,
+      evidence: stderr || `it ${problem}`,
+    });
   };
 }

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { isMap, isScalar, isSeq, LineCounter, parse, Scalar, visit, YAMLMap, YAMLSeq, type Document, type ParsedNode } from 'yaml';
+import { decodeText } from '../../api/decode-text.mjs';
 import { composeDocuments } from '../../api/read/yaml-stream.ts';
 import { errnoOf, GeneralError } from '../../client/errors.ts';
 
@@ -155,7 +156,7 @@ function isNothing(node: unknown): boolean {
 
 function readText(path: string): string {
   try {
-    if (statSync(path).size <= LARGEST_BYTES) return readFileSync(path, 'utf8');
+    if (statSync(path).size <= LARGEST_BYTES) return decodeText(readFileSync(path));
   } catch (cause) {
     if (errnoOf(cause) === 'ENOENT') return '';
     throw new GeneralError({

@@ -50,18 +50,3 @@ export function formatDuration(milliseconds: number): string {
 export function formatTime(at: number): string {
   return new Date(at).toISOString().replace(/\.\d+/, '');
 }
-
-const durationUnits: Readonly<Record<string, number>> = { s: SECOND, m: MINUTE, h: HOUR };
-
-/**
- * Parses a duration such as "90s", "10m" or "1h30m" to milliseconds; undefined if it is not valid, zero, or longer than
- * a year.
- */
-export function parseDuration(text: string): number | undefined {
-  if (!/^(\d{1,7}[smh])+$/.test(text)) return undefined;
-  let total = 0;
-  for (const [, count, unit] of text.matchAll(/(\d+)([smh])/g)) {
-    total += Number(count) * (durationUnits[unit ?? ''] ?? Number.NaN);
-  }
-  return total > 0 && total <= YEAR ? total : undefined;
-}

@@ -1,9 +1,8 @@
-import { execFile } from 'node:child_process';
 import { createPrivateKey, type KeyObject } from 'node:crypto';
-import { promisify } from 'node:util';
 import { encodeOpenSshKey } from '../../api/secrets/openssh-key.ts';
 import { readKeyFormat, type KeyFormat } from '../../api/validation/ssh-private-keys.ts';
-import { errnoOf, UsageError } from '../errors.ts';
+import { UsageError } from '../errors.ts';
+import { runProgram } from '../../config/run-program.mjs';
 
 const ATTEMPTS = 3;
 const unchanged = 'the inventory is unchanged';
@@ -69,11 +68,9 @@ async function askPassphrase(prompt: string, origin: string, ask: AskPassphrase 
   }
   const program = process.env['SSH_ASKPASS'];
   if (!program) throw missing('there is no terminal to ask for it');
-  // The error is not kept as the cause, because it contains the program's output.
-  const { stdout } = await promisify(execFile)(program, [prompt]).catch((error: unknown) => {
-    throw missing(`the program in SSH_ASKPASS ${errnoOf(error) === undefined ? 'failed' : `cannot be started (${errnoOf(error)})`}`);
-  });
-  return stdout.replace(/[\r\n].*/s, '');
+  const { stdout, problem } = await runProgram(program, [prompt]);
+  if (problem !== undefined) throw missing(`the program in SSH_ASKPASS ${problem}`);
+  return stdout.toString().replace(/[\r\n].*/s, '');
 }
 
 /** Returns undefined if the passphrase is wrong. */

@@ -1,3 +1,4 @@
+import { compareNumbered } from '../../api/compare-numbered.mjs';
 import { releaseOf, supportedMinors, versions } from '../../api/versions.mjs';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { Machine } from '../state/machine.ts';
@@ -57,9 +58,7 @@ export function wantedSoftware(desired: DesiredCluster, machine: Machine): Versi
 /** Returns a condition if these Machines run an older runtime or flannel than this Slipway brings. */
 export function behindConditions(running: readonly Versions[]): readonly Condition[] {
   const behind = ([...RUNTIME_PART_NAMES, 'flannel'] as const).flatMap((name) => {
-    const older = running
-      .map((each) => each[name] ?? '')
-      .find((has) => has !== '' && has.localeCompare(versions[name], 'en', { numeric: true }) < 0);
+    const older = running.map((each) => each[name] ?? '').find((has) => has !== '' && compareNumbered(has, versions[name]) < 0);
     return older === undefined ? [] : { name, text: `${name} ${older} is older than ${versions[name]}` };
   });
   const lines = behind.flatMap(({ name }) => (name === 'flannel' ? [] : `${name}: ${versions[name]}`));

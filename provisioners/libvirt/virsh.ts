@@ -1,4 +1,4 @@
-import { runProgram } from '../run-program.ts';
+import { runTool } from '../run-tool.ts';
 import { Refused } from '../serve-request.ts';
 
 /** Options of a virsh command, without their dashes. `true` is an option without a value. */
@@ -11,7 +11,7 @@ export function connect(uri: string): Virsh {
   return async (command, options = {}) => {
     const args = Object.entries(options).map(([name, value]) => (value === true ? `--${name}` : `--${name}=${value}`));
     try {
-      return (await runProgram('virsh', ['--quiet', `--connect=${uri}`, command, ...args], `virsh ${command}`)).toString().trim();
+      return (await runTool('virsh', ['--quiet', `--connect=${uri}`, command, ...args], `virsh ${command}`)).toString().trim();
     } catch (error) {
       const isFull = error instanceof Error && /Cannot allocate memory|No space left on device/.test(error.message);
       throw isFull && ['start', 'vol-create-as', 'vol-upload'].includes(command) ? new Refused('NoCapacity', error.message) : error;

@@ -1,6 +1,6 @@
-import { execFile } from 'node:child_process';
 import { z } from 'zod';
 import type { OpenStackSelector } from '../../api/openstack-parameters.ts';
+import { runProgram } from '../../config/run-program.mjs';
 import { Refused } from '../serve-request.ts';
 
 /** Returns the error for a message of OpenStack: Refused if it reports a quota or a lack of hypervisors or addresses. */
@@ -33,21 +33,12 @@ const OLDEST_CLIENT = 6;
 
 /** Returns a client that runs the `openstack` program with the environment variables `env`. @throws if the program is too old */
 export async function createClient(env: NodeJS.ProcessEnv): Promise<Client> {
-  const execute = (command: string, args: readonly string[]): Promise<string> =>
-    new Promise((resolve, reject) => {
-      const child = execFile(
-        'openstack',
-        [...command.split(' '), ...args],
-        { env, maxBuffer: 256 * 1024 * 1024 },
-        (error, stdout, stderr) => {
-          if (error === null) resolve(stdout);
-          else if (error.code === 'ENOENT') reject(new Error('the program "openstack" is not on PATH: install python-openstackclient'));
-          else reject(toError(`openstack ${command}: ${stderr.trim() || `ended with ${error.signal ?? error.code}`}`));
-        },
-      );
-      // Closes standard input, because `openstack` would otherwise wait at its prompt if the password is missing.
-      child.stdin?.end();
-    });
+  const execute = async (command: string, args: readonly string[]): Promise<string> => {
+    const { stdout, stderr, problem, isMissing } = await runProgram('openstack', [...command.split(' '), ...args], { env });
+    if (isMissing) throw new Error('the program "openstack" is not on PATH: install python-openstackclient');
+    if (problem !== undefined) throw toError(`openstack ${command}: ${stderr.trim() || problem}`);
+    return stdout.toString();
+  };
   const call = (command: string, flags: Flags, names: readonly string[]): Promise<string> =>
     execute(command, [`--os-compute-api-version=${COMPUTE_API}`, ...toArguments(flags), ...names]);
 

@@ -100,7 +100,7 @@ test.for<readonly [string, Answers, RegExp]>([
     /worker's host: Error: write .*no space left on device\. .*not marked/,
   ],
   ['a lack of memory', { status: fail('fatal error: runtime: cannot allocate memory\n\nruntime stack:', 2) }, /cannot allocate memory\. /],
-  ['a program that is killed', { status: 'kill -9 $$' }, /Command failed/],
+  ['a program that is killed', { status: 'kill -9 $$' }, /was killed by SIGKILL/],
   ['a malformed answer of etcdutl', { status: 'echo later' }, /JSON/],
   ['an etcd that cannot be started', { mode: 0o600 }, /EACCES/],
   [

@@ -106,7 +106,7 @@ test.for(['HTTP', 'HTTPS'] as const)('an %s probe of a silent server fails after
 test.for([
   ['[ "$*" = "-n -c 1 -- 127.0.0.1" ]', passed],
   ['exit 1', failed('no reply')],
-  ['exit 2', { outcome: 'unsent', reason: 'ping ended with 2' }],
+  ['exit 2', { outcome: 'unsent', reason: 'ping ended with status 2' }],
   [undefined, { outcome: 'unsent', reason: 'ping is not installed' }],
 ] as const)('if the program ping is %j, its probe has the result %j', async ([script, result]) => {
   const folder = await temporaryDirectory();

@@ -74,7 +74,7 @@ test.each<[KeySource, string]>([
   ],
   [{ kind: 'environment', text: 'canary' }, 'SLIPWAY_STORE_KEY contains no valid store key'],
   [{ kind: 'command', command: 'echo canary' }, 'the output of SLIPWAY_STORE_KEY_COMMAND contains no valid store key'],
-  [{ kind: 'command', command: 'echo canary; echo canary >&2; exit 7' }, 'SLIPWAY_STORE_KEY_COMMAND failed (exit status 7)'],
+  [{ kind: 'command', command: 'echo canary; echo canary >&2; exit 7' }, 'SLIPWAY_STORE_KEY_COMMAND ended with status 7'],
 ])('unlocking a store refuses the key source %j without quoting its content, and records no key', async (source, message) => {
   const store = await openFileStore(scratchOfTest());
   const error: unknown = await unlockStore(store, source).catch((caught: unknown) => caught);

@@ -34,12 +34,6 @@ test.for([
   expect(await decodeManifest(give(bytes), 'a.yaml')).toMatchObject({ problem: { line: 1, column: 1, message } });
 });
 
-test('a manifest in UTF-16 is recognized by its first characters, also without a byte order mark', async () => {
-  const littleEndian = Buffer.from(TEXT, 'utf16le');
-  expect(await decodeManifest(give(littleEndian), 'a')).toEqual({ text: TEXT });
-  expect(await decodeManifest(give(Buffer.from(littleEndian).swap16()), 'a')).toEqual({ text: TEXT });
-});
-
 test('reading a manifest from an endless source stops at the size limit, and closes the source', async () => {
   const [chunk, state] = [new Uint8Array(64 * 1024).fill(0x23), { given: 0, isClosed: false }];
   async function* endless(): AsyncGenerator<Uint8Array> {

@@ -1,6 +1,7 @@
 import { assert, nat, property } from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
-import { formatAge, formatDuration, parseDuration } from '../../../cli/render/age.ts';
+import { durationArgument } from '../../../cli/flags.ts';
+import { formatAge, formatDuration } from '../../../cli/render/age.ts';
 
 const second = 1000;
 const minute = 60 * second;
@@ -52,16 +53,18 @@ describe('formatDuration', () => {
   });
 });
 
-describe('parseDuration', () => {
+describe('a duration in a flag', () => {
   test.each([
     ['90s', 90 * second],
-    ['10m', 10 * minute],
     ['1h30m', 90 * minute],
-  ])('parseDuration converts %s to milliseconds', (text, milliseconds) => {
-    expect(parseDuration(text)).toBe(milliseconds);
+    ['1.5h', 90 * minute],
+    ['500ms', 500],
+    ['1.1s', 1100],
+  ])('may be %s, as in a manifest', (text, milliseconds) => {
+    expect(durationArgument(text)).toBe(milliseconds);
   });
 
-  test.each(['', '0s', '10', '-5s', '5 parsecs', '1.5h', '1d', '9999999h', 's', '10m '])('parseDuration refuses "%s"', (text) => {
-    expect(parseDuration(text)).toBeUndefined();
+  test.each(['', '0s', '10', '-5s', '5 parsecs', '1d', '9999999h', 's', '10m '])('may not be "%s"', (text) => {
+    expect(() => durationArgument(text)).toThrow('use for example 90s');
   });
 });
