@@ -26,6 +26,8 @@ const sharing = {
   ...patient,
 };
 
+const storing = { setupFiles: ['test/no-unknown-fields.ts'] };
+
 /** What `npm run test:full` adds; docs/testing.md says what it needs. */
 const isFull = process.env['SLIPWAY_TEST_FULL'] === '1';
 const full = isFull ? ['test/full/**/*.test.ts'] : [];
@@ -48,7 +50,7 @@ export default defineConfig({
     sequence: { sequencer: SlowestFirst },
     projects: [
       { test: { name: 'unit', include: ['test/unit/**/*.test.ts'], ...sharing } },
-      { test: { name: 'integration', include: ['test/integration/**/*.test.ts'], exclude: withOwnModules, ...sharing } },
+      { test: { name: 'integration', include: ['test/integration/**/*.test.ts'], exclude: withOwnModules, ...sharing, ...storing } },
       { test: { name: 'integration-apart', include: withOwnModules, ...patient } },
       {
         test: {
@@ -56,6 +58,7 @@ export default defineConfig({
           include: ['test/workflow/**/*.test.ts'],
           exclude: [recorder, ...(isFull ? [] : slowWorkflowTests)],
           globalSetup: withTemporal,
+          ...storing,
           // More workers than cores, because these tests mostly wait for Temporal.
           maxWorkers: 4,
           // The worker is a native module: it does not survive in a thread that is torn down.

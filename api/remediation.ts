@@ -20,7 +20,7 @@ export const PROBE_FAILED = 'LivenessProbeFailed';
 export type RemediationRule = {
   readonly signal: Signal;
   /** The first remediation action for the health signal. 'ignore': the signal causes no remediation. */
-  readonly rung: RemediationAction | 'ignore';
+  readonly action: RemediationAction | 'ignore';
   readonly afterSeconds: number;
   /** Taint that Slipway sets on the Node while the health signal lasts. */
   readonly taint?: Taint;
@@ -83,32 +83,32 @@ const seconds = { atOnce: 0, short: 10, while: 120, lasting: 300, long: 1800 } a
  * hide the evidence. A deleted Node gets a new Machine, because a restart would not restore kubeadm's labels and taints.
  */
 export const BUILT_IN_RULES: readonly RemediationRule[] = [
-  { signal: 'MachineStopped', rung: 'restart', afterSeconds: seconds.atOnce },
-  { signal: 'MachineGone', rung: 'reprovision', afterSeconds: seconds.atOnce },
-  { signal: 'NodeGone', rung: 'reprovision', afterSeconds: seconds.atOnce },
+  { signal: 'MachineStopped', action: 'restart', afterSeconds: seconds.atOnce },
+  { signal: 'MachineGone', action: 'reprovision', afterSeconds: seconds.atOnce },
+  { signal: 'NodeGone', action: 'reprovision', afterSeconds: seconds.atOnce },
   // The delay before remediation is short, because Kubernetes already waits 50 s before it sets Ready=Unknown.
-  { signal: 'Ready=Unknown', rung: 'restart', afterSeconds: seconds.short },
-  { signal: 'Ready=False', rung: 'restart', afterSeconds: seconds.lasting },
-  { signal: 'APIServerDown', rung: 'restart', afterSeconds: seconds.while },
-  { signal: PROBE_FAILED, rung: 'restart', afterSeconds: seconds.while },
+  { signal: 'Ready=Unknown', action: 'restart', afterSeconds: seconds.short },
+  { signal: 'Ready=False', action: 'restart', afterSeconds: seconds.lasting },
+  { signal: 'APIServerDown', action: 'restart', afterSeconds: seconds.while },
+  { signal: PROBE_FAILED, action: 'restart', afterSeconds: seconds.while },
   // A flapping Node alternates between ready and not ready. It is replaced, because a restart would only be one more flap.
-  { signal: 'Flapping=True', rung: 'reprovision', afterSeconds: seconds.atOnce },
-  { signal: 'KubeletUnhealthy=True', rung: 'restart', afterSeconds: seconds.short },
-  { signal: 'ContainerRuntimeUnhealthy=True', rung: 'restart', afterSeconds: seconds.short },
-  { signal: 'FrequentKubeletRestart=True', rung: 'reprovision', afterSeconds: seconds.atOnce },
-  { signal: 'FrequentContainerdRestart=True', rung: 'reprovision', afterSeconds: seconds.atOnce },
-  { signal: 'CorruptDockerOverlay2=True', rung: 'reprovision', afterSeconds: seconds.atOnce },
-  { signal: 'ReadonlyFilesystem=True', rung: 'breakfix', afterSeconds: seconds.atOnce },
-  { signal: 'XfsShutdown=True', rung: 'breakfix', afterSeconds: seconds.atOnce },
-  { signal: 'KernelDeadlock=True', rung: 'breakfix', afterSeconds: seconds.atOnce },
-  { signal: 'CperHardwareErrorFatal=True', rung: 'breakfix', afterSeconds: seconds.atOnce },
-  { signal: 'DiskPressure=True', rung: 'breakfix', afterSeconds: seconds.long },
+  { signal: 'Flapping=True', action: 'reprovision', afterSeconds: seconds.atOnce },
+  { signal: 'KubeletUnhealthy=True', action: 'restart', afterSeconds: seconds.short },
+  { signal: 'ContainerRuntimeUnhealthy=True', action: 'restart', afterSeconds: seconds.short },
+  { signal: 'FrequentKubeletRestart=True', action: 'reprovision', afterSeconds: seconds.atOnce },
+  { signal: 'FrequentContainerdRestart=True', action: 'reprovision', afterSeconds: seconds.atOnce },
+  { signal: 'CorruptDockerOverlay2=True', action: 'reprovision', afterSeconds: seconds.atOnce },
+  { signal: 'ReadonlyFilesystem=True', action: 'breakfix', afterSeconds: seconds.atOnce },
+  { signal: 'XfsShutdown=True', action: 'breakfix', afterSeconds: seconds.atOnce },
+  { signal: 'KernelDeadlock=True', action: 'breakfix', afterSeconds: seconds.atOnce },
+  { signal: 'CperHardwareErrorFatal=True', action: 'breakfix', afterSeconds: seconds.atOnce },
+  { signal: 'DiskPressure=True', action: 'breakfix', afterSeconds: seconds.long },
   // Remediation for the following alerts starts at once, because Prometheus has already waited 15 minutes before it fires them.
-  { signal: 'alert/KubeNodeNotReady', rung: 'restart', afterSeconds: seconds.atOnce },
-  { signal: 'alert/KubeNodeUnreachable', rung: 'restart', afterSeconds: seconds.atOnce },
-  { signal: 'alert/NodeRAIDDegraded', rung: 'breakfix', afterSeconds: seconds.atOnce },
-  { signal: 'alert/NodeRAIDDiskFailure', rung: 'breakfix', afterSeconds: seconds.atOnce },
+  { signal: 'alert/KubeNodeNotReady', action: 'restart', afterSeconds: seconds.atOnce },
+  { signal: 'alert/KubeNodeUnreachable', action: 'restart', afterSeconds: seconds.atOnce },
+  { signal: 'alert/NodeRAIDDegraded', action: 'breakfix', afterSeconds: seconds.atOnce },
+  { signal: 'alert/NodeRAIDDiskFailure', action: 'breakfix', afterSeconds: seconds.atOnce },
   // The kubelet itself handles a lack of memory or process IDs by evicting Pods, so it causes no remediation.
-  { signal: 'MemoryPressure=True', rung: 'ignore', afterSeconds: seconds.atOnce },
-  { signal: 'PIDPressure=True', rung: 'ignore', afterSeconds: seconds.atOnce },
+  { signal: 'MemoryPressure=True', action: 'ignore', afterSeconds: seconds.atOnce },
+  { signal: 'PIDPressure=True', action: 'ignore', afterSeconds: seconds.atOnce },
 ];

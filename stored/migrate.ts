@@ -23,7 +23,7 @@ export function isJson(value: unknown): value is Json {
 }
 
 const after = (version: number): readonly Migration[] => migrations.filter((migration) => migration.version > version);
-const objectsOf = (value: unknown): readonly Json[] => (Array.isArray(value) ? value.filter(isJson) : []);
+export const objectsOf = (value: unknown): readonly Json[] => (Array.isArray(value) ? value.filter(isJson) : []);
 
 export function migrateSimple(kind: SimpleKind, value: Json, from: number): Json {
   return after(from).reduce((before, migration) => migration[kind]?.(before) ?? before, value);
@@ -71,7 +71,7 @@ export function migrateRequest(request: Json, command: string, from: number): Js
 
 export function migrateWorkflowInput(input: Json, type: string, from: number): Json {
   return after(from).reduce((before, migration) => {
-    const converted = withSpecifications(before, migration);
+    const converted = withNestedSpecifications(before, migration);
     return migration.workflowInput?.(converted, type) ?? converted;
   }, input);
 }
@@ -96,6 +96,13 @@ function withSpecifications(value: Json, migration: Migration): Json {
     if (isJson(desired)) converted[field] = convert(desired, migration).after;
   }
   return converted;
+}
+
+/** A recovery's input has its specification below `backup`. */
+function withNestedSpecifications(value: Json, migration: Migration): Json {
+  if (isJson(value['desired'])) return withSpecifications(value, migration);
+  const fields = Object.entries(value).map(([key, field]) => [key, isJson(field) ? withNestedSpecifications(field, migration) : field]);
+  return Object.fromEntries(fields);
 }
 
 /** Leaves out the revisions of the migration's version and later ones, because the data that it converts was written before them. */

@@ -10,6 +10,7 @@ import { createWorkflowRuns, type RunStart } from '../activities/temporal/workfl
 import type { DesiredCluster } from '../api/desired-cluster.ts';
 import { anyHost, servingHost } from '../domain/state/serving-host.ts';
 import { allStepKinds, stepKinds } from '../domain/steps/step-kinds.ts';
+import { storedVersion, versionOfGeneration } from '../stored/migrate.ts';
 import { controlTaskQueue, generationOf, workflowGeneration, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { clusterWorkflowId, fleetWorkflowId } from '../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
@@ -22,6 +23,10 @@ const start: RunStart = {
     const generation = generationOf(taskQueue);
     if (generation === undefined) return undefined;
     return generation === workflowGeneration ? 'same' : generation < workflowGeneration ? 'older' : 'newer';
+  },
+  dataVersionOf: (taskQueue) => {
+    const generation = generationOf(taskQueue) ?? workflowGeneration;
+    return generation < workflowGeneration ? versionOfGeneration(generation) : storedVersion;
   },
   searchAttributes: (workflowId) => {
     const [kind, cluster] = workflowId.split('/');
@@ -50,6 +55,7 @@ export function composeKeeper(
   const runs = createWorkflowRuns({ client, start });
   const serves = (cluster: { readonly host: string; readonly desired: DesiredCluster }) => [own, anyHost].includes(servingHost(cluster));
   return createWorkflowKeeper({
+    store,
     records,
     now,
     runs,

@@ -51,9 +51,10 @@ import { composeWatch } from './watch.ts';
 import { createDrillRecords } from '../activities/store/drill-records.ts';
 import { trackUptime } from '../activities/watch/uptime.ts';
 import { IDENTITY_KEY } from '../activities/store/store-identity.ts';
+import { migrateOwnStore } from './migration.ts';
 import { composeMirrors, connectMirrors } from './mirrors.ts';
 import { composeKeeper } from './continuation.ts';
-import type { ClusterRecord } from '../activities/store/cluster-record.ts';
+import type { ClusterRecord } from '../stored/cluster-record.ts';
 import { createActivities } from '../activities/all.ts';
 import packageJson from '../package.json' with { type: 'json' };
 
@@ -233,6 +234,7 @@ export async function composeActivities(
     },
     takeAlerts: composeAlerts({ client, records }),
     store,
+    migrate: (home: string) => migrateOwnStore({ client, store, box, location: config.store.shown, home }),
     /** Provider hosts of the store's clusters. */
     clusterHosts: await listClaimedHosts(store),
     /** True if several provider hosts can share the store (PostgreSQL), and at least one is recorded in it. */

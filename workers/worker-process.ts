@@ -50,6 +50,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const activities = await compose({ config, client });
   const { store, clusterHosts, admitsHosts, watch } = activities;
   await claimNamespace({ connection, namespace, store, payloadKeys: config.payloadKeys, host: config.host, clusterHosts, admitsHosts });
+  await activities.migrate(slipwayHome(env));
   await claimStore(store, { location: config.store.shown, generation: workflowGeneration });
   await activities.join();
 

@@ -1,7 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import { z } from 'zod';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { readMarksScript, writeMarkScript } from '../../domain/hosts/machine-scripts.ts';
 import type { HostEntry } from '../../domain/hosts/host.ts';
@@ -16,7 +15,8 @@ import type { Store } from '../seams/store.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { ifDamaged } from '../store/errors.ts';
-import { encodeJson, readJson } from '../store/store-json.ts';
+import type { Document } from '../../stored/documents.ts';
+import { encodeDocument, readDocument } from '../store/documents.ts';
 import { clusterKey } from '../store/store-keys.ts';
 
 export type Fence = ReturnType<typeof createFence>;
@@ -30,8 +30,7 @@ type Deps = HostDeps & {
 };
 
 /** The installation that took a cluster over, and when (epoch milliseconds). The latest take-over counts. */
-const takeOverSchema = z.object({ installation: z.string(), at: z.number() });
-type TakeOver = z.output<typeof takeOverSchema>;
+type TakeOver = Document<'manager'>;
 type Look = { readonly at: number; readonly successor: TakeOver | undefined; readonly isAnswered: boolean };
 
 /** Age at which a look is repeated in the background. At twice that age, callers wait for the new one. */
@@ -84,7 +83,7 @@ export function createFence({ store, records, secrets, destination, inventory, r
 
   const findSuccessor = async (uid: string): Promise<Omit<Look, 'at'>> => {
     const [known, record] = await Promise.all([
-      readJson(store, managerKey(uid), takeOverSchema),
+      readDocument(store, 'manager', managerKey(uid)),
       records.load(uid).catch(ifDamaged(undefined)),
     ]);
     if (known !== undefined && known.installation !== store.id) return { successor: known, isAnswered: true };
@@ -92,7 +91,7 @@ export function createFence({ store, records, secrets, destination, inventory, r
     if (!isManaged) return { successor: undefined, isAnswered: true };
     const { latest, isAnswered } = await readMarks(record.identity);
     const successor = latest !== undefined && latest.installation !== store.id && latest.at > (known?.at ?? 0) ? latest : undefined;
-    if (successor !== undefined) await store.put(managerKey(uid), encodeJson(successor));
+    if (successor !== undefined) await store.put(managerKey(uid), encodeDocument('manager', successor));
     return { successor, isAnswered };
   };
 
@@ -138,7 +137,7 @@ export function createFence({ store, records, secrets, destination, inventory, r
       const { latest } = await readMarks(cluster);
       // Stays ahead of the last take-over, whose clock may have been ahead of this one.
       const own = latest?.installation === store.id ? latest : { installation: store.id, at: Math.max(now(), (latest?.at ?? 0) + 1) };
-      await store.put(managerKey(cluster.uid), encodeJson(own));
+      await store.put(managerKey(cluster.uid), encodeDocument('manager', own));
       const mark = await markOf(cluster.uid, own);
       const [runOn, script] = [createRunOnHost(runner), writeMarkScript(cluster.uid, mark)];
       const unmarked: string[] = [];

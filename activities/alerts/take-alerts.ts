@@ -3,7 +3,7 @@ import { scrub } from '../../domain/secrets/scrub.ts';
 import { alertedMachines, readAlertLabels } from '../../domain/remediation/find-alerted.ts';
 import { actionFor } from '../../domain/signals/rules.ts';
 import { alertKey, type AlertReport, type MachineAlert } from '../../domain/state/alert.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import { ifDamaged } from '../store/errors.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { SentAlert } from './alert-message.ts';

@@ -15,7 +15,7 @@ import { unfinishedOperations } from '../../domain/state/operations-of.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { Uptime } from '../watch/uptime.ts';
 import { ClusterObjects } from './cluster-objects.ts';

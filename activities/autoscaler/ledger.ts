@@ -1,14 +1,12 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { AutoscalerInput } from '../../domain/autoscaler/input.ts';
-import { DEFAULT_SETTINGS } from '../../domain/autoscaler/settings.ts';
 import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
+import { fromStored } from '../../stored/convert.ts';
 import type { Store } from '../seams/store.ts';
-import { encodeJson, parseJson } from '../store/store-json.ts';
+import { encodeDocument, readDocument } from '../store/documents.ts';
+import { ifDamaged } from '../store/errors.ts';
+import { parseJson } from '../store/store-json.ts';
 import { clusterKey } from '../store/store-keys.ts';
-
-/** Format version of the stored inputs of autoscaler decisions. Incremented when the meaning of a field changes. */
-const format = 2;
-type StoredInput = AutoscalerInput & { readonly format?: number };
 
 /** Number of decisions kept for each cluster. For a cluster with 35,000 Pods, a hundred need 10 MB. */
 const kept = 100;
@@ -28,27 +26,24 @@ export function createLedger(store: Store): AutoscalerLedger {
   const idsOf = async (uid: string): Promise<readonly string[]> =>
     (await store.list(clusterKey(uid, 'autoscaler', ''))).flatMap((path) => /\/([^/]+)\.input\.json\.gz$/.exec(path)?.[1] ?? []);
 
-  const find = async (uid: string, id: string): Promise<LedgerEntry | undefined> => {
-    const entry = parseJson((await store.get(key(uid, id, 'entry'))) ?? new Uint8Array());
-    return isEntry(entry) ? entry : undefined;
-  };
+  const find = (uid: string, id: string): Promise<LedgerEntry | undefined> =>
+    readDocument(store, 'autoscalerDecision', key(uid, id, 'entry')).catch(ifDamaged(undefined));
 
   return {
     find,
     async add(uid, input) {
       const id = new Date(input.now).toISOString().replaceAll(/[:.]/g, '-').toLowerCase();
-      await store.put(key(uid, id, 'input'), gzipSync(JSON.stringify({ ...input, format } satisfies StoredInput)));
+      await store.put(key(uid, id, 'input'), gzipSync(encodeDocument('autoscalerInput', input)));
       for (const old of (await idsOf(uid)).slice(0, -kept)) {
         await store.delete(key(uid, old, 'input'));
         await store.delete(key(uid, old, 'entry'));
       }
       return id;
     },
-    conclude: (uid, entry) => store.put(key(uid, entry.id, 'entry'), encodeJson(entry)),
+    conclude: async (uid, entry) => store.put(key(uid, entry.id, 'entry'), encodeDocument('autoscalerDecision', entry)),
     async load(uid, id) {
       const bytes = await store.get(key(uid, id, 'input'));
-      const input = bytes === undefined ? undefined : parseJson(gunzipSync(bytes));
-      return isInput(input) ? upgradeInput(input) : undefined;
+      return bytes && fromStored('autoscalerInput', parseJson(gunzipSync(bytes))).value;
     },
     async list(uid) {
       const entries = await Promise.all((await idsOf(uid)).map((id) => find(uid, id)));
@@ -59,23 +54,4 @@ export function createLedger(store: Store): AutoscalerLedger {
 
 function key(uid: string, id: string, part: 'input' | 'entry'): string {
   return clusterKey(uid, 'autoscaler', `${id}.${part}.json${part === 'input' ? '.gz' : ''}`);
-}
-
-/**
- * Converts an autoscaler input stored by an earlier release. Replaces the old default CPU limit of 320,000 cores with the current default,
- * because the field now holds millicores.
- */
-function upgradeInput({ format: written, ...input }: StoredInput): AutoscalerInput {
-  const { settings } = input;
-  const isUnlimited = written === undefined && Number(settings.coresTotal.max) === 320_000;
-  return isUnlimited ? { ...input, settings: { ...settings, coresTotal: DEFAULT_SETTINGS.coresTotal } } : input;
-}
-
-/** Checks a stored autoscaler input only shallowly, because only this module writes such values. */
-function isInput(value: unknown): value is StoredInput {
-  return typeof value === 'object' && value !== null && 'nodeGroups' in value && 'memory' in value;
-}
-
-function isEntry(value: unknown): value is LedgerEntry {
-  return typeof value === 'object' && value !== null && 'id' in value && 'changes' in value;
 }

@@ -1,19 +1,9 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { createSealingKeyPair, sealingPublicKey } from '../../api/secrets/sealed-box.ts';
+import { backupKeySchema } from '../../stored/schemas/keys.ts';
 import type { SecretBox } from '../store/secret-box.ts';
 import { parseJson } from '../store/store-json.ts';
-
-export const backupKeySchema = z.object({
-  /** First 16 hex digits of the public key's SHA-256. */
-  keyId: z.string(),
-  /** Public X25519 key: 32 bytes in base64url. */
-  publicKey: z.string(),
-  /** Private key as PKCS #8 in base64. */
-  privateKey: z.string(),
-  /** When the key was created, in epoch milliseconds. */
-  createdAt: z.number(),
-});
 
 /** A key pair for which backups are encrypted. */
 export type BackupKey = z.output<typeof backupKeySchema>;

@@ -1,18 +1,19 @@
-import { z } from 'zod';
+import { backupKeySchema } from '../../stored/schemas/keys.ts';
 import { defined } from '../../api/defined.ts';
 import type { BackupKeyView } from '../../domain/backup/backup-view.ts';
 import type { Store } from '../seams/store.ts';
 import { StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
-import { encodeJson, parseJson, readEach, unknownFormat } from '../store/store-json.ts';
-import { backupKeySchema, createBackupKey, type BackupKey, type ExportedBackupKeys } from './backup-key.ts';
+import { encodeDocument, readDocument } from '../store/documents.ts';
+import { ifDamaged } from '../store/errors.ts';
+import { parseJson, readEach, unknownFormat } from '../store/store-json.ts';
+import { createBackupKey, type BackupKey, type ExportedBackupKeys } from './backup-key.ts';
 
 export type BackupKeys = ReturnType<typeof createBackupKeys>;
 
 const PREFIX = 'backup-keys/';
 const IMPORTED = 'backup-keys-imported/';
 const exportedKey = (keyId: string): string => `backup-keys-exported/${keyId}.json`;
-const exportedSchema = z.object({ at: z.number(), actor: z.string() });
 
 /** Keeps the key pairs for which this installation's backups are encrypted. The store has the private keys encrypted. */
 export function createBackupKeys({ store, box, now }: { readonly store: Store; readonly box: SecretBox; readonly now: () => number }) {
@@ -38,7 +39,9 @@ export function createBackupKeys({ store, box, now }: { readonly store: Store; r
   /** Records that these backup keys were exported. Must only be called after the export file was written. */
   const markExported = async (keyIds: readonly string[], actor: string): Promise<void> => {
     const known = (await list()).map(({ keyId }) => keyId);
-    for (const keyId of keyIds) if (known.includes(keyId)) await store.createIfAbsent(exportedKey(keyId), encodeJson({ at: now(), actor }));
+    for (const keyId of keyIds.filter((each) => known.includes(each))) {
+      await store.createIfAbsent(exportedKey(keyId), encodeDocument('backupKeyExport', { at: now(), actor }));
+    }
   };
   /** Creates the next backup key. Keys are numbered and each number is created only once, so two parallel callers get the same key. */
   const makeNext = async (count: number): Promise<BackupKey> => {
@@ -48,7 +51,7 @@ export function createBackupKeys({ store, box, now }: { readonly store: Store; r
     if (made === undefined) throw new Error(`the new backup key ${name} disappeared from the store. No backup was taken.`);
     return decode(box.decrypt(made, name), name);
   };
-  const findExported = async (keyId: string) => exportedSchema.safeParse(parseJson((await store.get(exportedKey(keyId))) ?? '')).data;
+  const findExported = (keyId: string) => readDocument(store, 'backupKeyExport', exportedKey(keyId)).catch(ifDamaged(undefined));
 
   return {
     list,

@@ -8,8 +8,9 @@ import { userSettingsOf } from '../../domain/state/standing.ts';
 import { oldestVersion } from '../../domain/version/oldest-version.ts';
 import { ClusterNotFoundError } from '../runtime/request-errors.ts';
 import type { TakenSnapshot } from '../seams/etcd-snapshots.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
+import { toStored } from '../store/documents.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 
 type HeldSecrets = Pick<
@@ -41,14 +42,16 @@ export async function collectContents(request: {
   }
   const [held, pools] = await Promise.all([collectSecrets(uid, record.machines, request.secrets), request.poolsOf(record)]);
   const { delivered, ...fitting } = keepWhatFits(record.desired, await request.records.listRevisions(uid), held.delivered);
-  const revisions = Buffer.from(JSON.stringify(fitting.revisions));
+  const revisions = Buffer.from(JSON.stringify(fitting.revisions.map((revision) => toStored('revision', revision))));
   const secrets = Buffer.from(
-    JSON.stringify({
-      ...held,
-      delivered,
-      ...(pools.length === 0 ? {} : { pools }),
-      ...(hosts.length === 0 ? {} : { hosts }),
-    } satisfies BackupSecrets),
+    JSON.stringify(
+      toStored('backupSecrets', {
+        ...held,
+        delivered,
+        ...(pools.length === 0 ? {} : { pools }),
+        ...(hosts.length === 0 ? {} : { hosts }),
+      }),
+    ),
   );
   const { identity: cluster, desired, allocation, machines, revision, version: recordVersion, createdAt: clusterCreatedAt } = record;
   const sayings = userSettingsOf(record.standing ?? {});

@@ -4,7 +4,7 @@ import type { HostEntry } from '../../domain/hosts/host.ts';
 import type { Order } from '../../domain/hosts/order.ts';
 import { HostNotFoundError } from '../hosts/errors.ts';
 import type { Inventory } from '../hosts/inventory.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 
 /** Collects the provisioners' pools that a cluster names or still uses. Leaves out the orders and hosts of other clusters. */
 export async function collectPools(

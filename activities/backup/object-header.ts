@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { BACKUP_FORMAT_VERSION, type BackupHeader } from '../../domain/backup/backup-manifest.ts';
+import { headerSchema, headerVersionSchema } from '../../stored/schemas/backup.ts';
 import { parseJson } from '../store/store-json.ts';
-import { headerSchema, headerVersionSchema } from './backup-schemas.ts';
 import { BackupDamagedError, BackupTruncatedError, BackupVersionError } from './errors.ts';
 
 /** A backup file begins with magic (8 bytes) · length of the header (4, big-endian) · header (JSON, UTF-8). Encrypted content follows. */

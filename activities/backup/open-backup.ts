@@ -5,10 +5,11 @@ import { createZstdDecompress } from 'node:zlib';
 import { extract } from 'tar-stream';
 import { SealedBoxError, unseal } from '../../api/secrets/sealed-box.ts';
 import type { BackupHeader, BackupManifest, BackupPart } from '../../domain/backup/backup-manifest.ts';
+import { fromStored, type Converted } from '../../stored/convert.ts';
+import { isJson, storedVersion, versionOf } from '../../stored/migrate.ts';
 import { parseJson } from '../store/store-json.ts';
 import type { BackupKey } from './backup-key.ts';
-import { isBackupManifest } from './backup-schemas.ts';
-import { BackupDamagedError, BackupKeyError, BackupTruncatedError, ForeignBackupError } from './errors.ts';
+import { BackupDamagedError, BackupKeyError, BackupTruncatedError, BackupVersionError, ForeignBackupError } from './errors.ts';
 import { decodeHeader, HEADER_LIMIT_BYTES } from './object-header.ts';
 import { sealedKeyContext } from './pack-backup.ts';
 import { createOpener } from './sealed-stream.ts';
@@ -17,7 +18,9 @@ type Entry = ReturnType<typeof extract> extends AsyncIterable<infer E> ? E : nev
 
 export type OpenedBackup = {
   readonly header: BackupHeader;
+  /** Migrated without the backup's revisions, which come later in the archive. `readBackup` migrates `written` with them. */
   readonly manifest: BackupManifest;
+  readonly written: unknown;
   /**
    * The files in the backup's archive, in the order of the backup's manifest. Iterate only once, and read each file to its end before the
    * next. If a file's length or checksum differs from the manifest, reading it fails before its last chunk. Iteration also fails if data
@@ -61,10 +64,17 @@ async function readManifest({ object, where, keys, expected }: OpenRequest): Pro
   const entries = readEntries(archive, opener, where);
   const first = await entries.next();
   if (first.done === true || first.value.header.name !== 'manifest.json') throw new BackupDamagedError(where, 'its manifest is missing');
-  const manifest = parseJson(await buffer(first.value));
-  if (!isBackupManifest(manifest)) throw new BackupDamagedError(where, "the backup's manifest has an unknown format");
+  const written = parseJson(await buffer(first.value));
+  if (isJson(written) && versionOf(written) > storedVersion) throw new BackupVersionError(where, versionOf(written), storedVersion);
+  const manifest = requireKnown(fromStored('backupManifest', written), { where, part: 'manifest' });
   assertAgree(header, manifest, where);
-  return { header, manifest, parts: readParts(entries, manifest, where) };
+  return { header, manifest, written, parts: readParts(entries, manifest, where) };
+}
+
+/** @throws BackupDamagedError if a document of a backup has failed its schema */
+export function requireKnown<T>(converted: Converted<T>, { where, part }: { readonly where: string; readonly part: string }): T {
+  if (converted.problem === undefined) return converted.value;
+  throw new BackupDamagedError(where, `the backup's ${part} has an unknown format (${converted.problem})`);
 }
 
 async function* readParts(entries: AsyncGenerator<Entry>, manifest: BackupManifest, where: string) {

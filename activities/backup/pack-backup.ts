@@ -5,6 +5,7 @@ import { createZstdCompress } from 'node:zlib';
 import { pack, type Pack } from 'tar-stream';
 import { seal } from '../../api/secrets/sealed-box.ts';
 import type { BackupHeader, BackupManifest, BackupPart } from '../../domain/backup/backup-manifest.ts';
+import { toStored } from '../store/documents.ts';
 import type { BackupKey } from './backup-key.ts';
 import { BackupDamagedError } from './errors.ts';
 import { encodeHeader } from './object-header.ts';
@@ -60,7 +61,7 @@ async function* object(header: Buffer, sealed: Readable): AsyncGenerator<Buffer>
 }
 
 async function fill(archive: Pack, manifest: BackupManifest, sources: Readonly<Record<BackupPart['path'], PartSource>>): Promise<void> {
-  const text = Buffer.from(JSON.stringify(manifest));
+  const text = Buffer.from(JSON.stringify(toStored('backupManifest', manifest)));
   await addEntry(archive, { path: 'manifest.json', bytes: text.length }, async (onChunk) => onChunk(text));
   for (const part of manifest.parts) {
     const hash = createHash('sha256');

@@ -5,11 +5,12 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { readUpTo } from '../../api/read/read-up-to.ts';
 import type { BackupManifest, BackupSecrets } from '../../domain/backup/backup-manifest.ts';
 import { specificationThatRan } from '../../domain/recovery/restorable.ts';
-import type { ClusterRevision } from '../store/cluster-revisions.ts';
+import type { ClusterRevision } from '../../stored/cluster-record.ts';
+import { fromStored } from '../../stored/convert.ts';
+import { objectsOf } from '../../stored/migrate.ts';
 import { parseJson } from '../store/store-json.ts';
-import { secretsSchema, revisionsSchema } from './backup-schemas.ts';
 import { BackupDamagedError } from './errors.ts';
-import { openBackup, type OpenRequest } from './open-backup.ts';
+import { openBackup, requireKnown, type OpenRequest } from './open-backup.ts';
 
 /** Length of the SHA-256 that etcd appends to a snapshot. */
 const HASH_BYTES = 32;
@@ -33,15 +34,15 @@ export type ReadRequest = OpenRequest & {
  */
 export async function readBackup(request: ReadRequest): Promise<ReadBackup> {
   const { where } = request;
-  const { manifest, parts } = await openBackup(request);
-  let [revisions, secrets]: [readonly ClusterRevision[] | undefined, BackupSecrets | undefined] = [undefined, undefined];
+  const { header, written, parts } = await openBackup(request);
+  let [revisions, secrets]: unknown[] = [];
   for await (const { part, content } of parts) {
     switch (part.path) {
       case 'revisions.json':
-        revisions = revisionsSchema.safeParse(parseJson(await readWhole(content, where))).data;
+        revisions = parseJson(await readWhole(content, where));
         break;
       case 'secrets.json':
-        secrets = secretsSchema.safeParse(parseJson(await readWhole(content, where))).data;
+        secrets = parseJson(await readWhole(content, where));
         break;
       case 'control-plane-files.tar':
         // Reading the files to their end checks their checksum.
@@ -52,10 +53,13 @@ export async function readBackup(request: ReadRequest): Promise<ReadBackup> {
         break;
     }
   }
-  if (revisions === undefined || secrets === undefined) {
-    throw new BackupDamagedError(where, "the backup's revisions or secrets have an unknown format");
-  }
-  return { manifest, revisions, secrets };
+  if (!Array.isArray(revisions)) throw new BackupDamagedError(where, "the backup's list of revisions has an unknown format");
+  const ownRevisions = new Map([[header.cluster.uid, objectsOf(revisions)]]);
+  return {
+    manifest: requireKnown(fromStored('backupManifest', written, ownRevisions), { where, part: 'manifest' }),
+    revisions: revisions.map((revision) => requireKnown(fromStored('revision', revision), { where, part: 'list of revisions' })),
+    secrets: requireKnown(fromStored('backupSecrets', secrets), { where, part: 'list of secrets' }),
+  };
 }
 
 /**

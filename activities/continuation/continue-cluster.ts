@@ -1,19 +1,20 @@
 import { decideMovedOn, type Shown } from '../../domain/adopt/moved-on.ts';
 import { adoptedState, type AdoptableCluster } from '../../domain/recovery/adopt.ts';
 import { continuedState, decideContinuation, withMovedOn, type Continuation } from '../../domain/recovery/decide-continuation.ts';
-import { upgradeState } from '../../domain/recovery/upgrade-state.ts';
 import { endOf, type ClusterState } from '../../domain/state/cluster-state.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { automatic } from '../../domain/state/operation.ts';
 import { runningSteps } from '../../domain/state/plan-parts.ts';
+import type { Store } from '../seams/store.ts';
 import type { Services } from '../services/services.ts';
-import { recordOf, stateOf, type ClusterRecord } from '../store/cluster-record.ts';
+import { recordOf, stateOf, type ClusterRecord } from '../../stored/cluster-record.ts';
 import { ifDamaged } from '../store/errors.ts';
 import type { WorkflowRuns } from '../temporal/workflow-runs.ts';
 import { readLastRun } from './read-last-run.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
 
 export type ContinueDeps = Pick<Services, 'records' | 'now'> & {
+  readonly store: Store;
   readonly runs: WorkflowRuns;
   readonly workflow: {
     readonly type: string;
@@ -69,12 +70,12 @@ export async function continueCluster(
 }
 
 /** Replaces a damaged record by the state that the cluster's workflow has saved last, if Temporal's history has that one or a later one. */
-async function repairRecord({ records, runs, workflow }: ContinueDeps, name: string): Promise<void> {
+async function repairRecord({ store, records, runs, workflow }: ContinueDeps, name: string): Promise<void> {
   const [damaged] = await records.listDamaged(name);
   const run = damaged && (await runs.find(workflow.idOf(name)));
-  const state = run && (await readLastRun(runs, run)).save?.state;
+  const state = run && (await readLastRun({ store, runs }, run)).save?.state;
   if (damaged === undefined || state?.identity.uid !== damaged.uid || state.version < damaged.version) return;
-  await records.replaceDamaged(recordOf(run?.generation === 'older' ? upgradeState(state) : state));
+  await records.replaceDamaged(recordOf(state));
 }
 
 type Inspected = Awaited<ReturnType<typeof inspect>>;
@@ -90,7 +91,7 @@ async function inspect(deps: ContinueDeps, name: string, asker: Asker) {
   const { records, runs, workflow, now } = deps;
   const before = await findNewestRecord(records, name);
   const found = await runs.find(workflow.idOf(name));
-  const run = found && { ...found, ...(await readLastRun(runs, found)) };
+  const run = found && { ...found, ...(await readLastRun(deps, found)) };
   const record = await findNewestRecord(records, name);
   const [earlier, stored] = [before, record].map((each) => each && { ...each, state: stateOf(each) });
   const decision: Continuation =

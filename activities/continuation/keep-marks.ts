@@ -3,7 +3,7 @@ import { decideMovedOn, progressOf, type Shown } from '../../domain/adopt/moved-
 import { isInitialized, type ClusterState } from '../../domain/state/cluster-state.ts';
 import { ClusterCache } from '../runtime/cluster-cache.ts';
 import type { Services } from '../services/services.ts';
-import { stateOf } from '../store/cluster-record.ts';
+import { stateOf } from '../../stored/cluster-record.ts';
 import type { ClusterMarks } from './cluster-marks.ts';
 
 type Deps = Pick<Services, 'records' | 'now'> & {

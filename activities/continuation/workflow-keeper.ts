@@ -4,7 +4,7 @@ import { endOf, type ClusterState } from '../../domain/state/cluster-state.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { takeTurns } from '../runtime/take-turns.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import { listFleets, readFleet } from '../store/fleet-records.ts';
 import type { WorkflowRun } from '../temporal/workflow-runs.ts';
 import type { ClusterMarks } from './cluster-marks.ts';

@@ -1,23 +1,18 @@
-import { z } from 'zod';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { Document } from '../../stored/documents.ts';
 import type { Store } from '../seams/store.ts';
 import { ifDamaged } from '../store/errors.ts';
-import { listIntact, readJson } from '../store/store-json.ts';
+import { encodeDocument, listIntact, readDocument } from '../store/documents.ts';
 import { AllocationError } from './errors.ts';
 
 /** Selects the store's claims of either subnets or ports on one provider host. A damaged claim is left out, and its value stays taken. */
 export type ClaimScope = { readonly store: Store; readonly kind: 'subnets' | 'ports'; readonly host: string };
 
-/**
- * A claimed subnet or port and its owner. `name` distinguishes a cluster's claims of the same kind: a Machine's name,
- * or "apiServer".
- */
-const claimSchema = z.object({ value: z.string(), clusterUid: z.string(), cluster: z.string(), name: z.string() });
-type Claim = z.infer<typeof claimSchema>;
+type Claim = Document<'addressClaim'>;
 
 /** Lists the claims of all clusters, of one kind and on one provider host. */
 export async function listClaims(scope: ClaimScope): Promise<readonly Claim[]> {
-  return listIntact(scope.store, `${folder(scope)}/`, claimSchema);
+  return listIntact(scope.store, 'addressClaim', `${folder(scope)}/`);
 }
 
 /** Lists the provider hosts on which any cluster of the store has claimed a subnet. */
@@ -42,8 +37,8 @@ export async function claimValue(
   const { cluster, name, value } = request;
   const claim: Claim = { value, clusterUid: cluster.uid, cluster: cluster.name, name };
   const key = claimKey(scope, value);
-  if (await scope.store.createIfAbsent(key, Buffer.from(`${JSON.stringify(claim)}\n`))) return true;
-  const existing = await readJson(scope.store, key, claimSchema).catch(ifDamaged(undefined));
+  if (await scope.store.createIfAbsent(key, encodeDocument('addressClaim', claim))) return true;
+  const existing = await readDocument(scope.store, 'addressClaim', key).catch(ifDamaged(undefined));
   return existing?.clusterUid === cluster.uid && existing.name === name;
 }
 

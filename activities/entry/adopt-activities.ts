@@ -27,7 +27,7 @@ import { cancellationSignal } from '../runtime/progress.ts';
 import type { Services } from '../services/services.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import { SecretNotFoundError } from '../store/errors.ts';
 import { adoptRunning } from '../adopt/adopt-running.ts';
 import { readKeyAges, requireRotatedKeys } from '../adopt/require-keys.ts';

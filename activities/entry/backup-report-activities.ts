@@ -6,7 +6,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import type { Services } from '../services/services.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
-import { stateOf } from '../store/cluster-record.ts';
+import { stateOf } from '../../stored/cluster-record.ts';
 import { observeOwnHost } from '../backup/observe-own-host.ts';
 
 const PARALLEL_CLUSTERS = 32;

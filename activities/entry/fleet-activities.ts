@@ -1,4 +1,3 @@
-import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { compareManifest, type Comparison, whyUnfinished } from '../../domain/fleet/fleet-plan.ts';
@@ -14,7 +13,7 @@ import { cancellationSignal } from '../runtime/progress.ts';
 import type { Store } from '../seams/store.ts';
 import type { Services } from '../services/services.ts';
 import { listFleets, readFleet, saveFleet } from '../store/fleet-records.ts';
-import { encodeJson, readJson } from '../store/store-json.ts';
+import { encodeDocument, readDocument } from '../store/documents.ts';
 import type { RestingCluster } from '../temporal/lookups.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
 import { summarizeCluster } from '../../domain/status/summarize-cluster.ts';
@@ -32,7 +31,6 @@ type Deps = Pick<Services, 'records' | 'clusters' | 'now'> & {
 };
 
 const watchedKeyOf = (fleet: string): string => `fleets-watched/${fleet}.json`;
-const watchedSchema = z.object({ schemaVersion: z.literal(1), at: z.number() });
 
 /** Activities of a fleet: they compare its manifests with the clusters, watch the clusters, and keep its state in the store. */
 export function createFleetActivities({ store, records, clusters, findResting, routed, uptime, now }: Deps) {
@@ -77,8 +75,8 @@ export function createFleetActivities({ store, records, clusters, findResting, r
     judge,
     seemsHealthy,
     lastWatched: {
-      load: async (fleet) => (await readJson(store, watchedKeyOf(fleet), watchedSchema))?.at,
-      save: (fleet, at) => store.put(watchedKeyOf(fleet), encodeJson({ schemaVersion: 1, at })),
+      load: async (fleet) => (await readDocument(store, 'fleetWatched', watchedKeyOf(fleet)))?.at,
+      save: (fleet, at) => store.put(watchedKeyOf(fleet), encodeDocument('fleetWatched', { at })),
     },
     uptime,
     now,

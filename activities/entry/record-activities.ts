@@ -6,7 +6,8 @@ import type { JournalEntry } from '../../domain/journal/journal.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { Services } from '../services/services.ts';
 import type { StepLookup } from '../temporal/lookups.ts';
-import { stateOf, type ClusterRecord } from '../store/cluster-record.ts';
+import { stateOf, type ClusterRecord } from '../../stored/cluster-record.ts';
+import { checkDocument } from '../store/documents.ts';
 import { StaleWorkflowError } from '../store/errors.ts';
 
 /** Records clusters in the store, and asks Temporal how steps ended. */
@@ -35,7 +36,9 @@ export function createRecordActivities(
     async recordCluster({ state, journal, after }: Save & { readonly journal: readonly JournalEntry[] }): Promise<void> {
       const { identity } = state;
       const stored = await records.load(identity.uid).then((record) => record && { ...record, state: stateOf(record) });
-      const save = { state, ...defined({ after }), isDone: false };
+      // A retry is compared with what its first attempt has stored.
+      const sent = stored?.version === state.version ? checkDocument('state', state) : state;
+      const save = { state: sent, ...defined({ after }), isDone: false };
       if ((stored !== undefined && isAheadOf(stored, save)) || lacksSave(stored, save)) {
         await deps.continueCluster?.(identity.name);
         throw new StaleWorkflowError(

@@ -18,7 +18,7 @@ import { AdmissionRefusedError } from '../runtime/request-errors.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { restorePools, type RestoreDeps, hostsOfPools } from '../hosts/restore-pools.ts';
 import type { Services } from '../services/services.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import { ClusterDeletedError, RecordConflictError } from '../store/errors.ts';
 import { restoreHosts, setAsideChanged } from '../recovery/restore-hosts.ts';
 import { askApi } from '../recovery/ask-api.ts';
@@ -175,7 +175,6 @@ function recordOf(
 ): ClusterRecord {
   const specifications = [manifest.desired, ...revisions.map(({ desired }) => desired)].map((before) => ({ before, now: refer(before) }));
   return {
-    schemaVersion: 1,
     fromBackup: true,
     version: manifest.recordVersion,
     identity: manifest.cluster,

@@ -7,7 +7,7 @@ import { cancellationSignal } from '../runtime/progress.ts';
 import { ClusterNotFoundError } from '../runtime/request-errors.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { createCleaner, listKnownSecrets } from '../support/clean-text.ts';

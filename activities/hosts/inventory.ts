@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
-import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
-import type { JumpLogin } from '../../api/host-pool.ts';
+import type { JumpHost, JumpLogin } from '../../api/host-pool.ts';
 import { providerOf } from '../../api/provider-name.ts';
 import type { Host, HostClaim, HostEntry, MadeMachine } from '../../domain/hosts/host.ts';
 import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
@@ -14,7 +13,8 @@ import { createJumpHosts, type JumpHosts } from '../ssh/jump-hosts.ts';
 import { createClusterRecords } from '../store/cluster-records.ts';
 import { ifDamaged, StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
-import { encodeJson, parseJson, readEach, unknownFormat, type Damaged } from '../store/store-json.ts';
+import { encodeDocument, readDocument } from '../store/documents.ts';
+import { readEach, type Damaged } from '../store/store-json.ts';
 import { HostInUseError, HostNotClaimedError, HostNotFoundError } from './errors.ts';
 import { createStoredProbes, type StoredProbes } from './stored-probes.ts';
 import { createPools, type Pools } from './pools.ts';
@@ -83,27 +83,6 @@ export type Inventory = {
 /** The inventory, and a runner for commands on its hosts that logs in with the inventory's SSH keys. */
 export type HostDeps = { readonly inventory: Inventory; readonly runner: CommandRunner };
 
-const hostSchema = z.looseObject({
-  name: z.string(),
-  pool: z.string(),
-  address: z.string(),
-  port: z.int(),
-  user: z.string(),
-  hostKey: z.string(),
-  jumpHost: z.looseObject({ address: z.string(), port: z.int(), user: z.string(), hostKey: z.string() }).optional(),
-  labels: z.record(z.string(), z.string()),
-  power: z.looseObject({ on: z.array(z.string()) }).optional(),
-});
-const keySchema = z.object({ privateKey: z.string(), publicKey: z.string() });
-const hostKeysSchema = z.object({ at: z.number(), firstHostKey: keySchema, hostKey: keySchema });
-const movedSchema = z.object({ host: z.string(), port: z.int() });
-const claimSchema = z.object({
-  cluster: z.object({ installation: z.string(), name: z.string(), uid: z.string() }),
-  machine: z.string().optional(),
-  made: z.looseObject({ uid: z.string(), role: z.string(), owner: z.string(), version: z.string() }).optional(),
-  at: z.number(),
-});
-
 export function createInventory({
   store,
   box,
@@ -115,16 +94,9 @@ export function createInventory({
   readonly box: SecretBox;
   readonly now?: () => number;
 }): Inventory {
-  const read = async <Value>(key: string, isValid: (value: unknown) => value is Value): Promise<Value | undefined> => {
-    const bytes = await store.get(key);
-    if (bytes === undefined) return undefined;
-    const value = parseJson(bytes);
-    if (isValid(value)) return value;
-    throw unknownFormat(key);
-  };
-  const findClaim = (name: string): Promise<HostClaim | undefined> => read(claimKey(name), isClaim);
+  const findClaim = (name: string): Promise<HostClaim | undefined> => readDocument(store, 'hostClaim', claimKey(name));
   const findEntry = async (name: string): Promise<HostEntry | undefined> => {
-    const host = await read(hostKey(name), isHost);
+    const host = await readDocument(store, 'host', hostKey(name));
     return host && { host, ...defined({ claim: await findClaim(name) }) };
   };
   const find = async (name: string): Promise<HostEntry> => {
@@ -133,12 +105,12 @@ export function createInventory({
     return entry;
   };
   const save: Inventory['save'] = async ({ jumpHost: before, ...host }, privateKey, jump) => {
-    const { privateKey: jumpKey, ...jumpHost } = typeof jump === 'object' ? jump : { privateKey: undefined };
+    const jumpKey = typeof jump === 'object' ? jump.privateKey : undefined;
     // Saves the SSH keys before the host, so that Slipway can log in to every host that the inventory lists.
     if (privateKey !== undefined) await store.put(secretKey(host.name), box.encrypt(privateKey, secretKey(host.name)));
     if (jumpKey !== undefined) await store.put(jumpSecretKey(host.name), box.encrypt(jumpKey, jumpSecretKey(host.name)));
-    const wanted = jump === undefined ? before : jump === 'none' ? undefined : jumpHost;
-    await store.put(hostKey(host.name), encodeJson({ ...host, ...defined({ jumpHost: wanted }) }));
+    const wanted = jump === undefined ? before : jump === 'none' ? undefined : withoutKey(jump);
+    await store.put(hostKey(host.name), encodeDocument('host', { ...host, ...defined({ jumpHost: wanted }) }));
     if (jump === 'none') await store.delete(jumpSecretKey(host.name));
   };
   const loadSecret = async (name: string, key: string): Promise<string> => {
@@ -167,7 +139,7 @@ export function createInventory({
     const claim = await findClaim(name).catch(ifDamaged('damaged' as const));
     if (claim !== 'damaged') return claim?.cluster.uid === uid;
     const { machines = [], allocation = {} } = (await createClusterRecords(store).load(uid)) ?? {};
-    const host = await read(hostKey(name), isHost).catch(ifDamaged(undefined));
+    const host = await readDocument(store, 'host', hostKey(name)).catch(ifDamaged(undefined));
     const claimed = new Set(own.map((entry) => entry.claim?.machine));
     const lacksHost = machines.some(
       (machine) => providerOf(machine.infrastructure) === 'ssh' && machine.address !== undefined && !claimed.has(machine.name),
@@ -205,12 +177,12 @@ export function createInventory({
       // Deletes any forwarding entry for the host's current address, so that a host can return to an address that it had before.
       await store.delete(movedKey(key, { host, port }));
       if (before === undefined || (before.address === host && before.port === port)) return;
-      await store.put(movedKey(key, { host: before.address, port: before.port }), encodeJson({ host, port } satisfies HostAndPort));
+      await store.put(movedKey(key, { host: before.address, port: before.port }), encodeDocument('hostMove', { host, port }));
     },
     async findMoved(key, before) {
       let found: HostAndPort | undefined;
       for (;;) {
-        const next: HostAndPort | undefined = await read(movedKey(key, found ?? before), isAddress);
+        const next: HostAndPort | undefined = await readDocument(store, 'hostMove', movedKey(key, found ?? before));
         if (next === undefined) return found;
         found = next;
       }
@@ -231,11 +203,10 @@ export function createInventory({
     loadKey: (name) => loadSecret(name, secretKey(name)),
     async ensureHostKeys(name, at) {
       const key = hostKeysKey(name);
-      const stored = await store.get(key);
-      const known = stored && hostKeysSchema.parse(parseJson(box.decrypt(stored, key)));
+      const known = await readDocument(store, 'hostKeys', key, box);
       if (known?.at === at) return known;
       const keys = { at, firstHostKey: createSshKey(name), hostKey: createSshKey(name) };
-      await store.put(key, box.encrypt(JSON.stringify(keys), key));
+      await store.put(key, box.encrypt(encodeDocument('hostKeys', keys), key));
       return keys;
     },
     loadJumpLogin,
@@ -244,13 +215,13 @@ export function createInventory({
       jumpHosts.through(asJumpLogin(host, await loadSecret(host.name, secretKey(host.name))), await findJump(host)),
     async claim(name, { cluster, machine }) {
       const claim: HostClaim = { cluster, ...defined({ machine }), at: now() };
-      if (await store.createIfAbsent(claimKey(name), encodeJson(claim))) return true;
+      if (await store.createIfAbsent(claimKey(name), encodeDocument('hostClaim', claim))) return true;
       return isHeldBy(await findClaim(name), claim);
     },
     async noteMade(name, claimant, made) {
       const claim = await findClaim(name);
       if (claim === undefined || !isHeldBy(claim, claimant)) throw new HostNotClaimedError(name, claimant);
-      await store.put(claimKey(name), encodeJson({ ...claim, made } satisfies HostClaim));
+      await store.put(claimKey(name), encodeDocument('hostClaim', { ...claim, made }));
     },
     async release(name, claimant) {
       if (isHeldBy(await findClaim(name), claimant)) await store.delete(claimKey(name));
@@ -258,14 +229,13 @@ export function createInventory({
   };
 }
 
+function withoutKey({ privateKey: _privateKey, ...jumpHost }: JumpLogin): JumpHost {
+  return jumpHost;
+}
+
 function isHeldBy(claim: HostClaim | undefined, { cluster, machine }: Claimant): boolean {
   return claim?.cluster.uid === cluster.uid && claim.machine === machine;
 }
-
-// These type guards check only the outer fields of a stored host, claim or address. The rest was checked before it was stored.
-const isHost = (value: unknown): value is Host => hostSchema.safeParse(value).success;
-const isClaim = (value: unknown): value is HostClaim => claimSchema.safeParse(value).success;
-const isAddress = (value: unknown): value is HostAndPort => movedSchema.safeParse(value).success;
 
 function hostKey(name: string): string {
   return `hosts/${name}/host.json`;

@@ -4,7 +4,6 @@ import { listingIfDue, nameTask, withinRoom, type NamedTask } from '../../domain
 import type { Store } from '../seams/store.ts';
 import { ifDamaged } from '../store/errors.ts';
 import { carryOut, compareWithCloud, type PoolContext } from './carry-out.ts';
-import { untilOlderWorkersStop } from './older-workers.ts';
 
 type Deps = Pick<PoolContext, 'inventory' | 'records' | 'now'> & {
   readonly store: Store;
@@ -60,7 +59,6 @@ export function createPoolTasks({ inventory, store, records, isTaken, now, every
       { running, ...request }: PoolRequest & { readonly running: readonly NamedTask[] },
       signal: AbortSignal,
     ): Promise<DueTasks> {
-      await untilOlderWorkersStop(store, signal);
       let { idleSince } = request;
       // Reads all orders and hosts only if the pools' store keys have changed, or at every third look.
       for (let [seen, skipped] = ['', -1]; ; await delay(everyMs, undefined, { signal })) {

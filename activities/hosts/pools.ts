@@ -1,26 +1,24 @@
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { ProvisionedPool } from '../../api/host-pool.ts';
 import { orderPrefix } from '../../domain/hosts/order.ts';
 import type { ListedMachine, NewStoredOrder, Order, OrderSpec, PoolListing, PoolState, PoolUse } from '../../domain/hosts/order.ts';
 import { nameSuffix } from '../../domain/plan/name-machines.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { documents, type Document, type Kind } from '../../stored/documents.ts';
 import type { Store } from '../seams/store.ts';
 import { ifDamaged, StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
 import { createSshKey, type SshKey } from '../pki/ssh-keys.ts';
-import { encodeJson, parseJson, readEach, unknownFormat, type Damaged } from '../store/store-json.ts';
+import { encodeDocument, readDocument } from '../store/documents.ts';
+import { readEach, type Damaged } from '../store/store-json.ts';
 
 /**
  * SSH keys of an ordered machine that is not in the inventory yet. The machine boots with `firstHostKey` from its cloud-init user data;
  * Slipway then replaces that key with `hostKey`.
  */
 export type OrderKeys = { readonly login: SshKey; readonly firstHostKey: SshKey; readonly hostKey: SshKey };
-
-type SavedPool = { readonly pool: ProvisionedPool; readonly savedAt: number };
-type Wanted = { readonly hash: string; readonly at: number };
 
 type Deps = {
   readonly store: Store;
@@ -32,29 +30,22 @@ type Deps = {
 
 export type Pools = ReturnType<typeof createPools>;
 
-const envelope = z.object({ schemaVersion: z.literal(1), value: z.looseObject({}) });
-
 /**
  * Stores provisioned host pools under `pools/NAME/`, with their machine orders and the clusters that use them. Any worker may add orders
  * and clusters, but only the pool's workflow changes or removes them. A recovery writes those of its own cluster.
  */
 export function createPools({ store, box, now, onSaved }: Deps) {
-  const encode = (key: string, value: object): Uint8Array => {
-    const bytes = encodeJson({ schemaVersion: 1, value });
-    return isSecret(key) ? box.encrypt(bytes, key) : bytes;
+  const boxOf = (kind: Kind): SecretBox | undefined => (documents[kind].isSecret === true ? box : undefined);
+  const encode = <Each extends Kind>(kind: Each, key: string, value: Document<Each>): Uint8Array => {
+    const bytes = encodeDocument(kind, value);
+    return boxOf(kind)?.encrypt(bytes, key) ?? bytes;
   };
-  const put = (key: string, value: object): Promise<void> => store.put(key, encode(key, value));
-  const create = (key: string, value: object): Promise<boolean> => store.createIfAbsent(key, encode(key, value));
-  const get = async <Value>(key: string): Promise<Value | undefined> => {
-    const bytes = await store.get(key);
-    if (bytes === undefined) return undefined;
-    const read = envelope.safeParse(parseJson(isSecret(key) ? box.decrypt(bytes, key) : bytes));
-    if (!read.success) throw unknownFormat(key);
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only this file writes these keys, and the version is checked
-    return read.data.value as Value;
-  };
-  const getAll = async <Value>(keys: readonly string[], prefix: string): Promise<readonly Value[]> => {
-    const values = await Promise.all(keys.filter((key) => key.startsWith(prefix)).map((key) => get<Value>(key)));
+  const put = async <Each extends Kind>(kind: Each, key: string, value: Document<Each>) => store.put(key, encode(kind, key, value));
+  const create = async <Each extends Kind>(kind: Each, key: string, value: Document<Each>) =>
+    store.createIfAbsent(key, encode(kind, key, value));
+  const get = <Each extends Kind>(kind: Each, key: string) => readDocument(store, kind, key, boxOf(kind));
+  const getAll = async <Each extends Kind>(kind: Each, keys: readonly string[], prefix: string): Promise<readonly Document<Each>[]> => {
+    const values = await Promise.all(keys.filter((key) => key.startsWith(prefix)).map((key) => get(kind, key)));
     return values.filter((value) => value !== undefined);
   };
   const deleteAll = async (prefix: string): Promise<void> => {
@@ -66,13 +57,13 @@ export function createPools({ store, box, now, onSaved }: Deps) {
       keys.flatMap((key) => /^pools\/([^/]+)\/pool$/.exec(key)?.[1] ?? []),
       async (name): Promise<PoolState | undefined> => {
         const [saved, orders, uses, listing, seen, gone] = await Promise.all([
-          get<SavedPool>(poolKey(name)),
-          getAll<Order>(keys, `pools/${name}/orders/`),
-          getAll<PoolUse>(keys, `pools/${name}/uses/`),
+          get('pool', poolKey(name)),
+          getAll('order', keys, `pools/${name}/orders/`),
+          getAll('poolUse', keys, `pools/${name}/uses/`),
           // The pool's next listing replaces a damaged one.
-          get<PoolListing>(`pools/${name}/listing.json`).catch(ifDamaged(undefined)),
-          get<PoolState['seen']>(`pools/${name}/seen.json`).catch(ifDamaged(undefined)),
-          get<PoolState['gone']>(goneKey(name)).catch(ifDamaged(undefined)),
+          get('poolListing', `pools/${name}/listing.json`).catch(ifDamaged(undefined)),
+          get('poolSeen', `pools/${name}/seen.json`).catch(ifDamaged(undefined)),
+          get('poolGone', goneKey(name)).catch(ifDamaged(undefined)),
         ]);
         if (saved === undefined) return undefined;
         const { parameters, bastion, minMachines, maxMachines, idleTimeoutMs } = saved.pool.provisioner;
@@ -104,7 +95,7 @@ export function createPools({ store, box, now, onSaved }: Deps) {
       taken.add(slot);
       const id = `${orderPrefix(cluster)}${nameSuffix(randomUUID())}${nameSuffix(randomUUID())}`;
       const order: Order = { id, phase: 'ordered', ...each, pool, slot, cluster, orderedAt: now() };
-      if (!(await create(orderKey(order), order))) return false;
+      if (!(await create('order', orderKey(order), order))) return false;
     }
     return true;
   };
@@ -128,61 +119,65 @@ export function createPools({ store, box, now, onSaved }: Deps) {
     },
     listDamaged: async (): Promise<readonly Damaged[]> => (await readAll(await listKeys())).damaged,
     /** Returns the pool with its provisioner's command and secrets. */
-    load: async (name: string): Promise<ProvisionedPool | undefined> => (await get<SavedPool>(poolKey(name)))?.pool,
+    load: async (name: string): Promise<ProvisionedPool | undefined> => (await get('pool', poolKey(name)))?.pool,
     /** Stores a pool, unless `dryRun` is set. Returns true if the pool is new or differs from the stored one. */
     async save(pool: ProvisionedPool, { dryRun = false } = {}): Promise<boolean> {
-      const differs = !isDeepStrictEqual((await get<SavedPool>(poolKey(pool.name)).catch(ifDamaged(undefined)))?.pool, pool);
+      const differs = !isDeepStrictEqual((await get('pool', poolKey(pool.name)).catch(ifDamaged(undefined)))?.pool, pool);
       if (dryRun) return differs;
-      if (differs) await put(poolKey(pool.name), { pool, savedAt: now() } satisfies SavedPool);
+      if (differs) await put('pool', poolKey(pool.name), { pool, savedAt: now() });
       await onSaved?.(pool.name);
       return differs;
     },
     /** Stores a pool, unless the store has one of this name. */
     async add(pool: ProvisionedPool): Promise<void> {
-      await create(poolKey(pool.name), { pool, savedAt: now() } satisfies SavedPool);
+      await create('pool', poolKey(pool.name), { pool, savedAt: now() });
       await onSaved?.(pool.name);
     },
     remove: (name: string): Promise<void> => deleteAll(`pools/${name}/`),
-    saveListing: (pool: string, listing: PoolListing): Promise<void> => put(`pools/${pool}/listing.json`, listing),
-    noteSeen: (pool: string, seen: NonNullable<PoolState['seen']>): Promise<void> => put(`pools/${pool}/seen.json`, seen),
+    saveListing: (pool: string, listing: PoolListing): Promise<void> => put('poolListing', `pools/${pool}/listing.json`, listing),
+    noteSeen: (pool: string, seen: NonNullable<PoolState['seen']>): Promise<void> => put('poolSeen', `pools/${pool}/seen.json`, seen),
     async noteGone(pool: string, orders: readonly string[], savedAt?: number): Promise<void> {
-      const before = await get<PoolState['gone']>(goneKey(pool));
-      await put(goneKey(pool), { ...before, orders: [...new Set([...(before?.orders ?? []), ...orders])], ...defined({ savedAt }) });
+      const before = await get('poolGone', goneKey(pool));
+      await put('poolGone', goneKey(pool), {
+        ...before,
+        orders: [...new Set([...(before?.orders ?? []), ...orders])],
+        ...defined({ savedAt }),
+      });
     },
 
     addOrders,
     /** Stores those of the orders whose IDs the pool does not have yet. */
     async ensureOrders(name: string, cluster: ClusterIdentity, wanted: readonly NewStoredOrder[]): Promise<void> {
       for (;;) {
-        const orders = await getAll<Order>(await listKeys(), `pools/${name}/orders/`);
+        const orders = await getAll('order', await listKeys(), `pools/${name}/orders/`);
         const missing = wanted.filter(({ id }) => !orders.some((order) => order.id === id));
         if (await addOrders({ name, orders }, cluster, missing)) return;
       }
     },
-    saveOrder: (order: Order): Promise<void> => put(orderKey(order), order),
+    saveOrder: (order: Order): Promise<void> => put('order', orderKey(order), order),
     removeOrder: (order: Order): Promise<void> => store.delete(orderKey(order)),
     /** Returns the SSH keys of an ordered machine, and generates them at the first call. */
     async ensureKeys(order: Order): Promise<OrderKeys> {
-      const known = await get<OrderKeys>(keysKey(order));
+      const known = await get('orderKeys', keysKey(order));
       if (known !== undefined) return known;
       const keys = { login: createSshKey('slipway'), firstHostKey: createSshKey(order.id), hostKey: createSshKey(order.id) };
-      await put(keysKey(order), keys);
+      await put('orderKeys', keysKey(order), keys);
       return keys;
     },
     removeKeys: (order: Order): Promise<void> => store.delete(keysKey(order)),
     /** Records that a machine belongs to a released cluster. The record outlives the pool, because the machine keeps the pool's tags. */
-    noteReleased: ({ id, cluster }: Order): Promise<void> => put(releasedKey(id), { cluster }),
+    noteReleased: ({ id, cluster }: Order): Promise<void> => put('releasedMachine', releasedKey(id), { cluster }),
     /** Leaves out the machines of released clusters, which must never count as leftovers. */
     async withoutReleased(machines: readonly ListedMachine[]): Promise<readonly ListedMachine[]> {
       const released = new Set(await store.list('released-machines/'));
       return machines.filter(({ order }) => !released.has(releasedKey(order)));
     },
 
-    findUse: (pool: string, uid: string): Promise<PoolUse | undefined> => get(useKey(pool, uid)),
+    findUse: (pool: string, uid: string): Promise<PoolUse | undefined> => get('poolUse', useKey(pool, uid)),
     async addUse(pool: string, cluster: ClusterIdentity): Promise<void> {
-      await create(useKey(pool, cluster.uid), { cluster } satisfies PoolUse);
+      await create('poolUse', useKey(pool, cluster.uid), { cluster });
     },
-    saveUse: (pool: string, use: PoolUse): Promise<void> => put(useKey(pool, use.cluster.uid), use),
+    saveUse: (pool: string, use: PoolUse): Promise<void> => put('poolUse', useKey(pool, use.cluster.uid), use),
     async removeUse(pool: string, uid: string): Promise<void> {
       await deleteAll(`pools/${pool}/wanted/${uid}/`);
       await store.delete(useKey(pool, uid));
@@ -192,14 +187,10 @@ export function createPools({ store, box, now, onSaved }: Deps) {
      * while the rest still boot.
      */
     noteWanted: (pool: string, uid: string, { hash }: OrderSpec): Promise<void> =>
-      put(`pools/${pool}/wanted/${uid}/${hash}.json`, { hash, at: now() } satisfies Wanted),
-    listWanted: async (pool: string): Promise<readonly Wanted[]> =>
-      (await readEach(await store.list(`pools/${pool}/wanted/`), get<Wanted>)).intact,
+      put('poolWanted', `pools/${pool}/wanted/${uid}/${hash}.json`, { hash, at: now() }),
+    listWanted: async (pool: string): Promise<readonly Document<'poolWanted'>[]> =>
+      (await readEach(await store.list(`pools/${pool}/wanted/`), (key) => get('poolWanted', key))).intact,
   };
-}
-
-function isSecret(key: string): boolean {
-  return !key.endsWith('.json');
 }
 
 function poolKey(name: string): string {

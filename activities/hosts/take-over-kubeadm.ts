@@ -16,7 +16,7 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { Addresses } from '../seams/addresses.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { HostInUseError } from './errors.ts';
@@ -106,7 +106,6 @@ export async function takeOverKubeadm(
   // and a new cluster of the same name would inherit them.
   await secrets.restore(cluster.uid, { pki, secretsKeys, interned: {}, delivered: {} });
   await save(deps.records, {
-    schemaVersion: 1,
     version: 1,
     revision: 1,
     identity: cluster,

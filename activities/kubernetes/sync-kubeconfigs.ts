@@ -11,7 +11,8 @@ import {
   type Binding,
 } from '../../domain/access/kubeconfig-bindings.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
-import { kubeconfigRecordSchema, type IssuedKubeconfigs } from '../store/issued-kubeconfigs.ts';
+import { kubeconfigRecordSchema } from '../../stored/schemas/kubeconfigs.ts';
+import type { IssuedKubeconfigs } from '../store/issued-kubeconfigs.ts';
 import { parseJson } from '../store/store-json.ts';
 
 export type KubeconfigSyncDeps = {

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Mirror, type MirroredCluster } from './mirror.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import { type ClusterState, isInitialized } from '../../domain/state/cluster-state.ts';
 import type { MirrorApi } from '../seams/mirror-api.ts';

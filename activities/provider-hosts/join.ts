@@ -1,12 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import { BackupDestinationMissingError } from '../backup/errors.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import type { BackupDestination } from '../seams/backup-destination.ts';
 import type { Store } from '../seams/store.ts';
-import { encodeJson, parseJson } from '../store/store-json.ts';
+import { encodeDocument, readDocument } from '../store/documents.ts';
 import type { RunOnHost } from '../temporal/run-on-host.ts';
 import { onHostQueue } from '../runtime/placement.ts';
 
@@ -16,7 +15,6 @@ export class ForeignHostError extends Error {
 
 const folder = 'provider-hosts/';
 const keyOf = (name: string): string => `${folder}${name}.json`;
-const recordSchema = z.object({ engine: z.string().optional() });
 /** Timeout for the check that all provider hosts share one backup destination. */
 const probeTimeoutMs = 30_000;
 
@@ -46,7 +44,7 @@ type Joining = {
  */
 export async function joinInstallation(joining: Joining): Promise<void> {
   const { store, host, engine, replacedEngine } = joining;
-  const engineOf = async (name: string) => recordSchema.parse(parseJson((await store.get(keyOf(name))) ?? '{}')).engine;
+  const engineOf = async (name: string) => (await readDocument(store, 'providerHost', keyOf(name)))?.engine;
   const hosts = await listProviderHosts(store);
   const others = hosts.filter((name) => name !== host);
   for (const other of others) {
@@ -72,7 +70,7 @@ export async function joinInstallation(joining: Joining): Promise<void> {
     if (!hosts.includes(host)) throw new ForeignHostError(`${what}: ${reason}. Nothing was started. Start this worker again.`);
     joining.warn(what, { reason });
   }
-  await store.put(keyOf(host), encodeJson(defined({ engine })));
+  await store.put(keyOf(host), encodeDocument('providerHost', defined({ engine })));
 }
 
 /**

@@ -1,36 +1,9 @@
-import { z } from 'zod';
 import type { JournalEntry } from '../../domain/journal/journal.ts';
+import { fromStored } from '../../stored/convert.ts';
 import type { Store } from '../seams/store.ts';
+import { toStored } from './documents.ts';
 import { parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
-
-const phaseSchema = z.object({
-  name: z.string(),
-  startedAt: z.number(),
-  endedAt: z.number().exactOptional(),
-  failed: z.literal(true).exactOptional(),
-  gaveUp: z.array(z.string()).exactOptional(),
-  warnings: z.array(z.string()).exactOptional(),
-});
-
-// looseObject keeps fields that a later Slipway version adds.
-const entrySchema = z.looseObject({
-  id: z.string().min(1),
-  at: z.number(),
-  kind: z.enum(['command', 'step']),
-  operation: z.string(),
-  actor: z.string().exactOptional(),
-  subject: z.string(),
-  action: z.string(),
-  reason: z.string(),
-  changes: z.array(z.string()).exactOptional(),
-  startedAt: z.number().exactOptional(),
-  endedAt: z.number().exactOptional(),
-  attempts: z.number().exactOptional(),
-  outcome: z.enum(['accepted', 'done', 'blocked', 'cancelled', 'failed']),
-  evidence: z.string().exactOptional(),
-  phases: z.array(phaseSchema).exactOptional(),
-});
 
 /** Bytes at the end of a cluster's journal that are searched for duplicates on append, in addition to twice the new entries' size. */
 const SEARCHED_BYTES = 32 * 1024;
@@ -42,7 +15,7 @@ const SEARCHED_BYTES = 32 * 1024;
  */
 export async function appendJournal(store: Store, uid: string, entries: readonly JournalEntry[]): Promise<readonly JournalEntry[]> {
   if (entries.length === 0) return [];
-  const lines = entries.map((entry) => ({ id: entry.id, line: JSON.stringify(entrySchema.parse(entry)) }));
+  const lines = entries.map((entry) => ({ id: entry.id, line: JSON.stringify(toStored('journalEntry', entry)) }));
   const bytes = lines.reduce((sum, { line }) => sum + Buffer.byteLength(line), 0);
   const end = textOf(await store.getEnd(journalKey(uid), SEARCHED_BYTES + 2 * bytes));
   const added = new Set<string>();
@@ -78,7 +51,7 @@ function textOf(bytes: Uint8Array | undefined): string {
 }
 
 function readEntry(line: string): JournalEntry | undefined {
-  return entrySchema.safeParse(parseJson(line)).data;
+  return fromStored('journalEntry', parseJson(line)).value;
 }
 
 function journalKey(uid: string): string {

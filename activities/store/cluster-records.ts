@@ -4,13 +4,14 @@ import { defined } from '../../api/defined.ts';
 import type { JournalEntry } from '../../domain/journal/journal.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { ClusterIncarnation } from '../../domain/journal/journal-page.ts';
+import { recordOf, type ClusterRecord, type ClusterRevision } from '../../stored/cluster-record.ts';
 import { ClusterCache } from '../runtime/cluster-cache.ts';
 import type { Store } from '../seams/store.ts';
 import { appendJournal, readJournal } from './cluster-journal.ts';
 import { findName, listUids, reserveUid, takeName } from './cluster-names.ts';
-import { decodeRecord, recordOf, type ClusterRecord } from './cluster-record.ts';
-import { listRevisions, putRevision, saveRevision, type ClusterRevision } from './cluster-revisions.ts';
+import { listRevisions, putRevision, saveRevision } from './cluster-revisions.ts';
 import { createClusterSeeds } from './cluster-seeds.ts';
+import { encodeDocument, upgradeDocument } from './documents.ts';
 import { ifDamaged, isDamage, RecordConflictError, StoreVersionError } from './errors.ts';
 import { assertReferencesOnly } from './secret-references.ts';
 import { encodeJson, parseJson } from './store-json.ts';
@@ -85,6 +86,7 @@ const RECORD_KEY = /^clusters\/([a-z0-9-]+)\/records\/\d+\.json$/;
  */
 export function createClusterRecords(store: Store): ClusterRecords {
   const versionKeys = (uid: string): Promise<readonly string[]> => store.list(clusterKey(uid, 'records', ''));
+  const decode = (bytes: Uint8Array) => upgradeDocument(store, 'cluster', parseJson(bytes));
 
   /** Cache of each cluster's newest record, by UID, because records are read every few seconds. A store key's content never changes. */
   const known = new ClusterCache<{ readonly key: string; readonly record: ClusterRecord }>();
@@ -98,8 +100,8 @@ export function createClusterRecords(store: Store): ClusterRecords {
       if (before?.key === newest) return before.record;
       const bytes = await store.get(newest);
       if (bytes === undefined) continue;
-      const record = decodeRecord(bytes);
-      if (record === undefined) throw damaged(newest, await findName(store, uid));
+      const { value: record, problem } = await decode(bytes);
+      if (problem !== undefined) throw damaged({ key: newest, problem }, await findName(store, uid));
       known.set(uid, { key: newest, record });
       return record;
     }
@@ -168,7 +170,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
         );
       }
       const key = recordKey(record);
-      const bytes = encodeJson(record);
+      const bytes = encodeDocument('cluster', record);
       if (!(await store.createIfAbsent(key, bytes))) await assertSameContent(store, key, bytes);
       if ((record.standing?.alerts ?? []).length > 0) await store.createIfAbsent(`${ALERTED}${uid}`, new Uint8Array());
       const older = (await versionKeys(uid)).slice(0, -1);
@@ -190,12 +192,12 @@ export function createClusterRecords(store: Store): ClusterRecords {
       const bad: string[] = [];
       for (const key of await versionKeys(uid)) {
         const bytes = await store.get(key);
-        if (bytes === undefined || decodeRecord(bytes) !== undefined) continue;
+        if (bytes === undefined || (await decode(bytes)).problem === undefined) continue;
         await store.put(clusterKey(uid, 'damaged', basename(key)), bytes);
         bad.push(key);
       }
       // Writes before it deletes, so that the cluster is never without a record.
-      await store.put(recordKey(record), encodeJson(record));
+      await store.put(recordKey(record), encodeDocument('cluster', record));
       for (const key of bad) if (key !== recordKey(record)) await store.delete(key);
     },
     async listAlerted() {
@@ -245,9 +247,9 @@ export function createClusterRecords(store: Store): ClusterRecords {
   return self;
 }
 
-function damaged(key: string, name = 'NAME'): StoreVersionError {
+function damaged({ key, problem }: { readonly key: string; readonly problem: string }, name = 'NAME'): StoreVersionError {
   return new StoreVersionError(
-    `the record of cluster ${name} is damaged: ${key} is not a cluster record of schema version 1. Nothing was changed. ` +
+    `the record of cluster ${name} is damaged: ${key} is not a cluster record (${problem}). Nothing was changed. ` +
       `Restore its folder from a copy of the store, or take the cluster from its newest backup: slipway adopt cluster/${name} --key FILE`,
   );
 }

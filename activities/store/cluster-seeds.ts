@@ -1,12 +1,10 @@
-import { z } from 'zod';
+import type { Document } from '../../stored/documents.ts';
 import type { Store } from '../seams/store.ts';
-import { encodeJson, listIntact } from './store-json.ts';
+import { encodeDocument, listIntact } from './documents.ts';
 
 /** A cluster that is being created from a backup and has no record yet. `attempt` identifies the workflow run that creates it. */
-export type ClusterSeed = z.output<typeof seedSchema>;
+export type ClusterSeed = Document<'seed'>;
 export type ClusterSeeds = ReturnType<typeof createClusterSeeds>;
-
-const seedSchema = z.object({ uid: z.string(), name: z.string(), attempt: z.object({ workflowId: z.string(), runId: z.string() }) });
 
 /**
  * Tracks clusters that are being created from a backup. An entry is written before the cluster's secrets, so that the secrets of an
@@ -15,9 +13,9 @@ const seedSchema = z.object({ uid: z.string(), name: z.string(), attempt: z.obje
 export function createClusterSeeds(store: Store) {
   return {
     /** Records that secrets are being stored for a new cluster. Repeating this in the same workflow run changes nothing. */
-    begin: (seed: ClusterSeed) => store.put(seedKey(seed.uid), encodeJson(seed)),
+    begin: (seed: ClusterSeed) => store.put(seedKey(seed.uid), encodeDocument('seed', seed)),
     end: (uid: string) => store.delete(seedKey(uid)),
-    list: () => listIntact(store, 'seeds/', seedSchema),
+    list: () => listIntact(store, 'seed', 'seeds/'),
   };
 }
 

@@ -22,7 +22,7 @@ export async function copyStore(from: Place, openDestination: () => Promise<Plac
   if (identity === undefined) {
     throw new StoreCopyError(`there is no store in ${from.shown}, so no clusters or secrets were copied. Check the address`);
   }
-  const id = readIdentity(identity, from.shown);
+  const { id } = readIdentity(identity, from.shown);
   const to = await openDestination();
   const leftovers = await to.values.list('');
   if (leftovers.length > 0 && (leftovers.includes(IDENTITY_KEY) || (await readCopyMark(to.values))?.store !== id)) {

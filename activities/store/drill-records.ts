@@ -1,17 +1,10 @@
-import { z } from 'zod';
-import { encodeJson, listIntact, readJson } from './store-json.ts';
+import { defined } from '../../api/defined.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Drill, DrillRecord } from '../../domain/backup/drill.ts';
 import type { Store } from '../seams/store.ts';
+import { encodeDocument, listIntact, readDocument } from './documents.ts';
 import { ifDamaged } from './errors.ts';
 import { readDeletedAt } from './tombstones.ts';
-
-const schema = z.object({
-  schemaVersion: z.literal(1),
-  cluster: z.object({ name: z.string(), uid: z.string() }),
-  last: z.object({ at: z.number(), action: z.enum(['pass', 'fail']), reasons: z.array(z.string()) }),
-  passedAt: z.number().exactOptional(),
-});
 
 export type DrillRecords = ReturnType<typeof createDrillRecords>;
 
@@ -19,17 +12,17 @@ const keyOf = (uid: string): string => `drills/${uid}.json`;
 
 export function createDrillRecords(store: Store) {
   // The next drill replaces a damaged record.
-  const find = (uid: string): Promise<DrillRecord | undefined> => readJson(store, keyOf(uid), schema).catch(ifDamaged(undefined));
+  const find = (uid: string): Promise<DrillRecord | undefined> => readDocument(store, 'drill', keyOf(uid)).catch(ifDamaged(undefined));
   return {
     find,
     async save({ name, uid }: ClusterIdentity, last: Drill): Promise<void> {
       const passedAt = last.action === 'pass' ? last.at : (await find(uid))?.passedAt;
-      await store.put(keyOf(uid), encodeJson({ schemaVersion: 1, cluster: { name, uid }, last, passedAt }));
+      await store.put(keyOf(uid), encodeDocument('drill', { cluster: { name, uid }, last, ...defined({ passedAt }) }));
     },
     /** Returns by cluster name when a drill last passed, in epoch milliseconds. It is 0 if none has, or if the cluster is deleted. */
     async listPassed(): Promise<ReadonlyMap<string, number>> {
       const passed = new Map<string, number>();
-      for (const { cluster, passedAt = 0 } of await listIntact(store, 'drills/', schema)) {
+      for (const { cluster, passedAt = 0 } of await listIntact(store, 'drill', 'drills/')) {
         const isDeleted = (await readDeletedAt(store, cluster.uid)) !== undefined;
         passed.set(cluster.name, isDeleted ? (passed.get(cluster.name) ?? 0) : passedAt);
       }

@@ -15,6 +15,11 @@ export class StoreVersionError extends FinalError {
   override readonly name = 'StoreVersionError';
 }
 
+/** A value was not stored, because it does not match its schema and could not be read again. */
+export class DocumentError extends FinalError {
+  override readonly name = 'DocumentError';
+}
+
 /** True if the error concerns one value of the store, which cannot be parsed or decrypted. */
 export function isDamage(error: unknown): error is StoreVersionError | SecretBoxError {
   return error instanceof StoreVersionError || error instanceof SecretBoxError;

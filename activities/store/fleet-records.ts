@@ -1,23 +1,20 @@
-import { z } from 'zod';
 import type { FleetState } from '../../domain/fleet/fleet-state.ts';
 import type { Store } from '../seams/store.ts';
-import { encodeJson, readJson } from './store-json.ts';
+import { encodeDocument, readDocument } from './documents.ts';
 
 const PREFIX = 'fleets/';
 const keyOf = (fleet: string): string => `${PREFIX}${fleet}.json`;
-const envelope = z.looseObject({ schemaVersion: z.literal(1), version: z.int(), waves: z.array(z.unknown()) });
-export const fleetSchema = z.custom<FleetState>((value) => envelope.safeParse(value).success);
 
 export async function listFleets(store: Store): Promise<readonly string[]> {
   return (await store.list(PREFIX)).map((key) => key.slice(PREFIX.length, -'.json'.length));
 }
 
 export function readFleet(store: Store, name: string): Promise<FleetState | undefined> {
-  return readJson(store, keyOf(name), fleetSchema);
+  return readDocument(store, 'fleet', keyOf(name));
 }
 
 /** Saves the state of a fleet, unless the store has a later one. */
 export async function saveFleet(store: Store, state: FleetState): Promise<void> {
   const { version = 0 } = (await readFleet(store, state.name)) ?? {};
-  if (version < state.version) await store.put(keyOf(state.name), encodeJson(state));
+  if (version < state.version) await store.put(keyOf(state.name), encodeDocument('fleet', state));
 }

@@ -1,25 +1,12 @@
-import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
-import { KUBECONFIG_ID, type KubeconfigRecord } from '../../domain/access/issued-kubeconfig.ts';
+import type { KubeconfigRecord } from '../../domain/access/issued-kubeconfig.ts';
+import { issuedSchema, revocationSchema } from '../../stored/schemas/kubeconfigs.ts';
 import type { Store } from '../seams/store.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
 import { encodeJson, readJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 
 export type IssuedKubeconfigs = ReturnType<typeof createIssuedKubeconfigs>;
-
-const common = { schemaVersion: z.literal(1), actor: z.string(), reason: z.string().exactOptional() };
-const issuedSchema = z.object({
-  ...common,
-  id: z.string().regex(KUBECONFIG_ID),
-  grant: z.union([z.enum(['admin', 'none']), z.object({ tenant: z.string() })]),
-  user: z.string(),
-  groups: z.array(z.string()),
-  issuedAt: z.number(),
-  expiresAt: z.number(),
-});
-const revocationSchema = z.object({ ...common, at: z.number() });
-export const kubeconfigRecordSchema = z.object({ issued: issuedSchema, revoked: revocationSchema.exactOptional() });
 
 const parts = ['issued', 'revoked', 'withdrawn'] as const;
 const atOnce = 8;

@@ -1,28 +1,7 @@
-import { z } from 'zod';
 import type { Store } from '../seams/store.ts';
 import { SecretNotFoundError } from './errors.ts';
 import type { SecretBox } from './secret-box.ts';
 import { assertNotDeleted } from './tombstones.ts';
-import type { KeyRing } from '../../domain/backup/backup-manifest.ts';
-
-const certificateSchema = z.object({ certificatePem: z.string(), privateKeyPem: z.string() });
-
-/** Schemas of a cluster's certificate authorities and SSH keys in the store and in backups. */
-export const pkiSchema = z.object({
-  ca: certificateSchema,
-  frontProxyCa: certificateSchema,
-  etcdCa: certificateSchema,
-  serviceAccount: z.object({ privateKeyPem: z.string(), publicKeyPem: z.string() }),
-});
-export const sshKeySchema = z.object({ privateKey: z.string(), publicKey: z.string() });
-
-const keysSchema = pkiSchema.extend({ ssh: sshKeySchema });
-export const keyRingSchema = z.object({
-  changedAt: z.number(),
-  settled: keysSchema,
-  next: z.object({ keys: keysSchema, crossCertificatePem: z.string(), isInUse: z.boolean() }).exactOptional(),
-  retiredSsh: z.array(z.string()),
-}) satisfies z.ZodType<KeyRing>;
 
 /** Keeps encrypted texts in the store. Each is bound to its store key, so a value that is copied to another key cannot be decrypted. */
 export function createSecretValues(store: Store, box: SecretBox) {

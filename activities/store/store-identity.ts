@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { z } from 'zod';
+import type { z } from 'zod';
+import { storedVersion } from '../../stored/migrate.ts';
+import { copyMarkSchema, identitySchema } from '../../stored/schemas/store.ts';
 import type { Store, StoreValues } from '../seams/store.ts';
 import { StoreUnavailableError, StoreVersionError } from './errors.ts';
 import { encodeJson, parseJson } from './store-json.ts';
@@ -7,17 +9,12 @@ import { encodeJson, parseJson } from './store-json.ts';
 export const IDENTITY_KEY = 'store.json';
 /** Marks a store as a copy. Copying writes this key first and the store's ID last, so an unfinished copy has this key but no ID. */
 export const COPY_KEY = 'copied.json';
-/** Incremented only when older Slipway versions would misread the store. They refuse to open it then. */
-const SCHEMA_VERSION = 2;
 /** Has a key for each workflow generation whose workers have used the store, so that parallel starts cannot lower the highest. */
 const GENERATIONS = 'generations/';
 
-const versionSchema = z.object({ schemaVersion: z.int().positive() });
-const identitySchema = versionSchema.extend({ id: z.uuid() });
-const copySchema = z.object({ store: z.string(), at: z.number() });
+const versionSchema = identitySchema.pick({ schemaVersion: true });
 
-/** Marks a store as a copy of the store with the ID `store`, made at the time `at` (epoch milliseconds). */
-export type CopyMark = z.infer<typeof copySchema>;
+export type CopyMark = z.output<typeof copyMarkSchema>;
 
 /**
  * Returns the store's ID, and creates it in a new store. All backends use the same key, so a copied store keeps its ID.
@@ -26,19 +23,19 @@ export type CopyMark = z.infer<typeof copySchema>;
  */
 export async function ensureStoreIdentity(store: StoreValues, location: string): Promise<string> {
   const existing = await store.get(IDENTITY_KEY);
-  if (existing !== undefined) return readIdentity(existing, location);
+  if (existing !== undefined) return readIdentity(existing, location).id;
   if ((await store.get(COPY_KEY)) !== undefined) {
     throw new StoreUnavailableError(
       `the store in ${location} is a copy that was not finished. Nothing was changed. Run "slipway store copy" again.`,
     );
   }
-  const made = { schemaVersion: SCHEMA_VERSION, id: randomUUID() };
-  return (await store.createIfAbsent(IDENTITY_KEY, encodeJson(made))) ? made.id : readIdentity(await store.get(IDENTITY_KEY), location);
+  const made = { schemaVersion: storedVersion, id: randomUUID() };
+  return (await store.createIfAbsent(IDENTITY_KEY, encodeJson(made))) ? made.id : readIdentity(await store.get(IDENTITY_KEY), location).id;
 }
 
 /**
  * Records that a worker of this workflow generation uses the store, so that no older worker starts on it again. Such a worker would not see
- * the clusters' workflows. Workers up to 0.3.0 check only the schema version.
+ * the clusters' workflows.
  * @throws StoreVersionError if a worker of a later generation has used the store
  */
 export async function claimStore(
@@ -53,8 +50,6 @@ export async function claimStore(
     );
   }
   if (newest < generation) await store.createIfAbsent(`${GENERATIONS}${generation}.json`, encodeJson({ schemaVersion: 1 }));
-  const { schemaVersion } = versionSchema.parse(parseJson((await store.get(IDENTITY_KEY)) ?? ''));
-  if (schemaVersion < SCHEMA_VERSION) await store.put(IDENTITY_KEY, encodeJson({ schemaVersion: SCHEMA_VERSION, id: store.id }));
 }
 
 /** Returns the highest workflow generation whose worker has used the store; 0 for none. */
@@ -64,17 +59,17 @@ export async function findNewestGeneration(store: Store): Promise<number> {
 
 /** Returns from which store this one was copied and when, or undefined if it is no copy. */
 export async function readCopyMark(store: StoreValues): Promise<CopyMark | undefined> {
-  return copySchema.safeParse(parseJson((await store.get(COPY_KEY)) ?? '')).data;
+  return copyMarkSchema.safeParse(parseJson((await store.get(COPY_KEY)) ?? '')).data;
 }
 
-/** Returns the ID in the value of IDENTITY_KEY. @throws StoreVersionError, StoreUnavailableError */
-export function readIdentity(bytes: Uint8Array | undefined, location: string): string {
+/** Parses the value of IDENTITY_KEY. @throws StoreVersionError, StoreUnavailableError */
+export function readIdentity(bytes: Uint8Array | undefined, location: string): z.output<typeof identitySchema> {
   const value = parseJson(bytes ?? '');
   const version = versionSchema.safeParse(value);
-  if (version.success && version.data.schemaVersion > SCHEMA_VERSION) {
+  if (version.success && version.data.schemaVersion > storedVersion) {
     throw new StoreVersionError(
       `the store in ${location} has schema version ${version.data.schemaVersion}; ` +
-        `this Slipway knows ${SCHEMA_VERSION}. ` +
+        `this Slipway knows ${storedVersion}. ` +
         'Nothing was changed. Use the Slipway that wrote it, or a later one.',
     );
   }
@@ -84,5 +79,5 @@ export function readIdentity(bytes: Uint8Array | undefined, location: string): s
       `${IDENTITY_KEY} in the store in ${location} does not hold a store ID. Nothing was changed. Restore that file from a copy of the store; Slipway needs it to recognize its own clusters.`,
     );
   }
-  return identity.data.id;
+  return identity.data;
 }

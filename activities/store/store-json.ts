@@ -16,7 +16,7 @@ export function parseJson(bytes: Uint8Array | string): unknown {
   }
 }
 
-/** Reads a JSON value of the store. Returns undefined if there is none. @throws StoreVersionError if it does not match the schema */
+/** Reads a value of a format without a version (`fixedFormats`). Returns undefined if there is none. @throws StoreVersionError if it does not match the schema */
 export async function readJson<T>(store: Pick<Store, 'get'>, key: string, schema: ZodType<T>): Promise<T | undefined> {
   const bytes = await store.get(key);
   if (bytes === undefined) return undefined;
@@ -25,16 +25,10 @@ export async function readJson<T>(store: Pick<Store, 'get'>, key: string, schema
   throw unknownFormat(key);
 }
 
-export function unknownFormat(key: string): StoreVersionError {
+export function unknownFormat(key: string, problem?: string): StoreVersionError {
   return new StoreVersionError(
-    `${key} in the store is damaged, or has an unknown format. Nothing was changed. Restore it from a copy of the store, or use the Slipway version that wrote it.`,
+    `${key} in the store is damaged, or has an unknown format${problem === undefined ? '' : ` (${problem})`}. Nothing was changed. Restore it from a copy of the store, or use the Slipway version that wrote it.`,
   );
-}
-
-/** Reads the JSON values whose keys start with `prefix`. Leaves out a value that is deleted after it was listed. */
-export async function listJson<T>(store: Pick<Store, 'get' | 'list'>, prefix: string, schema: ZodType<T>): Promise<readonly T[]> {
-  const values = await Promise.all((await store.list(prefix)).map((key) => readJson(store, key, schema)));
-  return values.filter((value) => value !== undefined);
 }
 
 /** A host or pool whose record cannot be read. */
@@ -50,9 +44,4 @@ export async function readEach<T>(names: readonly string[], read: (name: string)
     }),
   );
   return { intact: (await Promise.all(reading)).filter((value) => value !== undefined), damaged };
-}
-
-/** Like `listJson`, for values of different clusters: leaves out the damaged ones. */
-export async function listIntact<T>(store: Pick<Store, 'get' | 'list'>, prefix: string, schema: ZodType<T>): Promise<readonly T[]> {
-  return (await readEach(await store.list(prefix), (key) => readJson(store, key, schema))).intact;
 }

@@ -30,12 +30,16 @@ export function assertOneLine(key: string, line: string): void {
   if (/[\r\n]/.test(line)) throw new StoreKeyError(`a line for ${key} must not contain a line break`);
 }
 
+export function isUid(text: string): boolean {
+  return UID.test(text);
+}
+
 /**
  * Returns the store key "clusters/UID/…" for a value of one cluster. An empty last part yields a prefix for listing. Refuses parts with a
  * slash, because they could address other keys.
  */
 export function clusterKey(uid: string, ...path: readonly string[]): string {
-  if (!UID.test(uid)) {
+  if (!isUid(uid)) {
     throw new StoreKeyError(`${quote(uid)} is not a UID: 1 to 63 lowercase letters, digits and dashes`);
   }
   if (path.some((part) => part.includes('/'))) throw keyError('key', path.join('/'));

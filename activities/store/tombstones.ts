@@ -1,19 +1,20 @@
-import { z } from 'zod';
+import type { Document } from '../../stored/documents.ts';
 import type { Store } from '../seams/store.ts';
+import { encodeDocument, readDocument } from './documents.ts';
 import { ClusterDeletedError, ifDamaged } from './errors.ts';
-import { encodeJson, readJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
-
-const tombstoneSchema = z.object({ deletedAt: z.number(), isReleased: z.literal(true).exactOptional() });
 
 /** Marks a cluster as deleted for good, because UIDs are never reused. A second call keeps the original deletion time. */
 export async function markDeleted(store: Store, uid: string, at: number, how?: 'released'): Promise<void> {
-  await store.createIfAbsent(tombstoneKey(uid), encodeJson({ deletedAt: at, ...(how === 'released' && { isReleased: true }) }));
+  await store.createIfAbsent(
+    tombstoneKey(uid),
+    encodeDocument('tombstone', { deletedAt: at, ...(how === 'released' && { isReleased: true }) }),
+  );
 }
 
 /** A damaged tombstone counts as that of a released cluster, so that none of its machines is deleted on a guess. */
-export function readTombstone(store: Store, uid: string): Promise<z.output<typeof tombstoneSchema> | undefined> {
-  return readJson(store, tombstoneKey(uid), tombstoneSchema).catch(ifDamaged({ deletedAt: 0, isReleased: true } as const));
+export function readTombstone(store: Store, uid: string): Promise<Document<'tombstone'> | undefined> {
+  return readDocument(store, 'tombstone', tombstoneKey(uid)).catch(ifDamaged({ deletedAt: 0, isReleased: true } as const));
 }
 
 /** Returns when the cluster was deleted, in epoch milliseconds, or undefined if it exists. */

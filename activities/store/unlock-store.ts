@@ -1,4 +1,5 @@
-import { z } from 'zod';
+import type { z } from 'zod';
+import { keyMarkSchema } from '../../stored/schemas/keys.ts';
 import type { StoreValues } from '../seams/store.ts';
 import { removeFile } from './atomic-files.ts';
 import { SecretBoxError, StoreKeyFileError } from './errors.ts';
@@ -9,16 +10,13 @@ import { createKeyFile, decodeKey, encodeKey, type StoreKey } from './store-key.
 
 const MARK_KEY = 'key-id.json';
 
-/** Identifies the store's key without revealing it. `fingerprint` detects a damaged key with the right ID. */
-const markSchema = z.object({ keyId: z.string(), fingerprint: z.string() });
-
 /**
  * Loads the store's encryption key and returns a SecretBox. Refuses a key other than the one that the first worker registered, because
  * other workers could not decrypt the data. Generates a key only for a store without a registered key and without secrets.
  * @throws StoreKeyFileError
  */
 export async function unlockStore(store: StoreValues, source: KeySource): Promise<SecretBox> {
-  const recorded = await readJson(store, MARK_KEY, markSchema);
+  const recorded = await readJson(store, MARK_KEY, keyMarkSchema);
   // A store of an earlier release does not record the ID of its encryption key, but each of its encrypted secrets contains that ID.
   const secrets = recorded === undefined ? await sampleSecrets(store) : new Map<string, Samples>();
   const knownIds = recorded === undefined ? [...secrets.keys()] : [recorded.keyId];
@@ -35,7 +33,7 @@ export async function unlockStore(store: StoreValues, source: KeySource): Promis
 
   if (secrets.size > 0 && !opensAny(box, secrets.get(key.keyId) ?? [])) throw other(knownIds);
   if (recorded === undefined) await store.createIfAbsent(MARK_KEY, encodeJson(own));
-  const mark = recorded ?? (await readJson(store, MARK_KEY, markSchema)) ?? own;
+  const mark = recorded ?? (await readJson(store, MARK_KEY, keyMarkSchema)) ?? own;
   if (mark.fingerprint === own.fingerprint) return createChangedBox(key, await readFormerKeys(store, key));
   if (mark.keyId !== key.keyId && (await store.get(formerKeysOf(mark))) !== undefined) {
     throw new StoreKeyFileError(
@@ -50,13 +48,13 @@ export async function unlockStore(store: StoreValues, source: KeySource): Promis
   throw refusal([mark.keyId], `${describeSource(source)} does not exist`);
 }
 
-function markOf(key: StoreKey): z.infer<typeof markSchema> {
+function markOf(key: StoreKey): z.infer<typeof keyMarkSchema> {
   const box = createSecretBox(key);
   return { keyId: key.keyId, fingerprint: box.fingerprint(`key ${key.keyId} ${box.publicKey}`) };
 }
 
 export async function isKeyOfStore(store: StoreValues, key: StoreKey): Promise<boolean> {
-  return (await readJson(store, MARK_KEY, markSchema))?.fingerprint === markOf(key).fingerprint;
+  return (await readJson(store, MARK_KEY, keyMarkSchema))?.fingerprint === markOf(key).fingerprint;
 }
 
 /** Makes `key` the store's key, and saves the keys before it under it. */

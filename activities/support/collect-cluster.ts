@@ -6,7 +6,7 @@ import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ClusterTables, KubernetesTable } from '../kubernetes/cluster-tables.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import type { WorkflowHistories } from '../temporal/workflow-histories.ts';
 import type { Findings } from './findings.ts';
 

@@ -42,7 +42,7 @@ export function createPatchSchedules({ client, start }: { readonly client: Pick<
         typedSearchAttributes,
       };
       try {
-        await client.schedule.create({ scheduleId: start.scheduleId(name), ...wanted, state: { backfill: missedRuns(schedule) } });
+        await client.schedule.create({ scheduleId: start.scheduleId(name), ...wanted });
       } catch (error) {
         if (!(error instanceof ScheduleAlreadyRunning)) throw error;
         if (!(await isAsStored(cluster, schedule))) await handleOf(name).update(({ state }) => ({ ...wanted, state }));
@@ -64,10 +64,4 @@ export function createPatchSchedules({ client, start }: { readonly client: Pick<
 
 function inputOf({ name, uid }: Cluster, { cron, timeZone }: PatchSchedule): ScheduledPatch {
   return { cluster: name, uid, times: { cron, ...defined({ timeZone }) } };
-}
-
-/** Returns the run that an older Slipway version had planned, if its time came while no worker ran and it may still start. */
-function missedRuns({ nextAt = 0 }: PatchSchedule) {
-  const lateMs = Date.now() - nextAt;
-  return lateMs >= 0 && lateMs <= patchCatchUpMs ? [{ start: new Date(nextAt - 1000), end: new Date(nextAt) }] : [];
 }

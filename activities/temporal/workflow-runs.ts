@@ -2,6 +2,7 @@ import type { Client } from '@temporalio/client';
 import { defaultPayloadConverter, type Payload, type SearchAttributePair } from '@temporalio/common';
 import { defined } from '../../api/defined.ts';
 import type { LastRun } from '../../domain/recovery/decide-continuation.ts';
+import { isJson, migrateWorkflowInput } from '../../stored/migrate.ts';
 import { ifFound } from './lookups.ts';
 
 type HistoryPage = Awaited<ReturnType<Client['workflowService']['getWorkflowExecutionHistoryReverse']>>;
@@ -13,6 +14,8 @@ export type WorkflowRun = Pick<LastRun, 'isOpen' | 'generation'> & {
   readonly runId: string;
   readonly type: string;
   readonly startedAt: number;
+  /** Version of the data in the run's history. */
+  readonly dataVersion: number;
 };
 
 /** The newest input of an activity in a run, or the run's own input if it has not called that activity. */
@@ -30,6 +33,7 @@ export type WorkflowRuns = ReturnType<typeof createWorkflowRuns>;
 export type RunStart = {
   /** Compares the generation of a task queue with this version's. Undefined: the queue is not Slipway's. */
   readonly generationOf: (taskQueue: string) => WorkflowRun['generation'] | undefined;
+  readonly dataVersionOf: (taskQueue: string) => number;
   readonly taskQueue: string;
   readonly searchAttributes: (workflowId: string) => SearchAttributePair[];
 };
@@ -66,7 +70,8 @@ export function createWorkflowRuns({ client, start }: { readonly client: Client;
         for (const { execution, type, taskQueue, startTime } of page.executions) {
           const generation = start.generationOf(taskQueue ?? '');
           const ids = { workflowId: execution?.workflowId ?? '', runId: execution?.runId ?? '', type: type?.name ?? '' };
-          if (generation !== undefined) found.push({ ...ids, generation, isOpen: true, startedAt: timeOf(startTime) });
+          const dataVersion = start.dataVersionOf(taskQueue ?? '');
+          if (generation !== undefined) found.push({ ...ids, generation, dataVersion, isOpen: true, startedAt: timeOf(startTime) });
         }
         ({ nextPageToken } = page);
       } while (nextPageToken.length > 0);
@@ -79,7 +84,8 @@ export function createWorkflowRuns({ client, start }: { readonly client: Client;
       if (found === undefined) return undefined;
       const { runId, type, taskQueue, status, startTime } = found;
       const generation = start.generationOf(taskQueue) ?? 'same';
-      return { workflowId, runId, type, generation, isOpen: status.name === 'RUNNING', startedAt: startTime.getTime() };
+      const dataVersion = start.dataVersionOf(taskQueue);
+      return { workflowId, runId, type, generation, dataVersion, isOpen: status.name === 'RUNNING', startedAt: startTime.getTime() };
     },
 
     async readLastInput(run: WorkflowRun, activity: string): Promise<LastInput> {
@@ -103,14 +109,15 @@ export function createWorkflowRuns({ client, start }: { readonly client: Client;
       throw new Error(`the history of ${run.workflowId} has no beginning`);
     },
 
-    /** Returns the arguments that a run was started with. */
-    async readArguments({ workflowId, runId }: WorkflowRun): Promise<readonly unknown[]> {
+    /** Returns the arguments that a run was started with, in today's shape. */
+    async readArguments({ workflowId, runId, type, dataVersion }: WorkflowRun): Promise<readonly unknown[]> {
       const { history } = await workflowService.getWorkflowExecutionHistory({
         namespace,
         execution: { workflowId, runId },
         maximumPageSize: 1,
       });
-      return decode(history?.events?.[0]?.workflowExecutionStartedEventAttributes?.input?.payloads);
+      const args = await decode(history?.events?.[0]?.workflowExecutionStartedEventAttributes?.input?.payloads);
+      return args.map((input) => (isJson(input) ? migrateWorkflowInput(input, type, dataVersion) : input));
     },
 
     /** Terminates a run, if it is still open. */

@@ -9,7 +9,7 @@ import { judgeControlPlane } from '../../domain/health/judge-control-plane.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { Prober } from '../hosts/prober.ts';
 import type { ControlPlaneLook } from './look-at-control-plane.ts';
-import type { ClusterRecord } from '../store/cluster-record.ts';
+import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
 

@@ -234,7 +234,7 @@ const viewPolicy = ({ off, rules = [], problemDetector }: DesiredRemediation = {
   ...defined({ nodeProblemDetector: problemDetector }),
 });
 
-const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
+const viewRule = ({ action, afterSeconds, taint }: RemediationRule) => ({
   action,
   after: writeSeconds(afterSeconds),
   ...defined({ taint }),

@@ -47,15 +47,16 @@ const convertRules = (rules: NonNullable<Manifests['RemediationPolicy']['spec'][
   rules
     .map(({ signal, action, after, taint }): RemediationRule => ({
       signal,
-      rung: action,
+      action,
       afterSeconds: readSeconds(after) ?? 0,
       ...(taint === undefined ? {} : { taint: { key: taint.key, effect: taint.effect, ...withoutEmpty({ value: taint.value }) } }),
     }))
     .filter((rule) => !isBuiltIn(rule))
     .toSorted((a, b) => (a.signal < b.signal ? -1 : 1));
 
-const isBuiltIn = ({ signal, rung, afterSeconds, taint }: RemediationRule): boolean =>
-  taint === undefined && BUILT_IN_RULES.some((rule) => rule.signal === signal && rule.rung === rung && rule.afterSeconds === afterSeconds);
+const isBuiltIn = ({ signal, action, afterSeconds, taint }: RemediationRule): boolean =>
+  taint === undefined &&
+  BUILT_IN_RULES.some((rule) => rule.signal === signal && rule.action === action && rule.afterSeconds === afterSeconds);
 
 /** Returns the settings of node-problem-detector, with monitors sorted by source. */
 const convertProblemDetector = ({ monitors = [] }: ProblemDetectorManifest): ProblemDetector => ({

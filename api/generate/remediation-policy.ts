@@ -21,7 +21,7 @@ export const generateRemediationPolicy = ({ cluster, namespace }: { readonly clu
     spec: {
       clusterName: cluster,
       remediation: 'on',
-      rules: BUILT_IN_RULES.map(({ signal, rung, afterSeconds }) => ({ signal, action: rung, after: writeSeconds(afterSeconds) })),
+      rules: BUILT_IN_RULES.map(({ signal, action, afterSeconds }) => ({ signal, action, after: writeSeconds(afterSeconds) })),
     },
   });
   document.commentBefore = HEAD;

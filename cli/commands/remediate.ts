@@ -29,7 +29,7 @@ export function register(command: Command): void {
       const machine = parseNameOf('machine', args);
       await withTemporal(async (session) => {
         const { identity } = await findMachineCluster(session, { machine, cluster: of });
-        const request = { machine, ...currentCaller(), ...defined({ rung: action }) };
+        const request = { machine, ...currentCaller(), ...defined({ action }) };
         await carryOut(session, { cluster: identity.name, command: 'remediate', request }, flags);
       });
     });

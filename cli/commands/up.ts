@@ -14,6 +14,7 @@ import { otherEngineHere } from '../local/other-engine.ts';
 import { parsePort, rememberedPorts } from '../local/ports.ts';
 import { useSavedVariables } from '../local/saved-variables.ts';
 import { ensureTemporalServer } from '../local/temporal-server.ts';
+import { listStoreCopies } from '../local/store-copies.ts';
 import { ensureWorker } from '../local/worker.ts';
 import { renderNext } from '../render/next.ts';
 import { installService, startService } from '../service/control-service.ts';
@@ -91,7 +92,14 @@ export async function bringUp(flags: UpFlags, { usesDocker = true, mayCompile = 
   prepareHome(home);
   await chooseClosing(home, flags, { mayCompile });
   const isService = flags.service === true || isInstalled(home);
-  const running = await (isService ? startThroughService(home, flags) : startProcesses(home, flags, { usesDocker }));
+  const copies = listStoreCopies(home);
+  const starting = isService ? startThroughService(home, flags) : startProcesses(home, flags, { usesDocker });
+  // Also after a failed start, when the user needs the copy most.
+  const running = await starting.finally(() => {
+    for (const copy of listStoreCopies(home).filter((each) => !copies.includes(each))) {
+      writeSuccess(`the store from before this version's migration is kept in ${copy}`);
+    }
+  });
   warnIfOpen(home);
   return running;
 }

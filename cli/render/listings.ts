@@ -65,7 +65,7 @@ export function renderRemediations(remediations: readonly RemediationView[], { w
     MACHINE: ({ name }) => name,
     CLUSTER: ({ cluster }) => cluster,
     SIGNAL: ({ signal }) => signal,
-    TRIED: ({ tried }) => tried.map(({ rung }) => rung).join(', '),
+    TRIED: ({ tried }) => tried.map(({ action }) => action).join(', '),
     PHASE: ({ phase }) => phase,
     SINCE: ({ since }) => age(since, now),
     TOOK: ({ since, endedAt }) => endedAt && formatDuration(Date.parse(endedAt) - Date.parse(since)),

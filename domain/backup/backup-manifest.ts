@@ -9,14 +9,14 @@ import type { Machine } from '../state/machine.ts';
 import type { UserSettings } from '../state/standing.ts';
 
 /** Version of the backup format. It increases when older versions of Slipway would misread a backup, so that they refuse it. */
-export const BACKUP_FORMAT_VERSION = 1;
+export const BACKUP_FORMAT_VERSION = 2;
 
 /** How a backup came about. Retention deletes old scheduled backups; a manual backup stays until a user deletes it. */
 export type BackupOrigin = 'scheduled' | 'manual';
 
 /** Metadata of a backup. It is stored unencrypted at the beginning of the backup, so it can be read without the backup key. */
 export type BackupHeader = {
-  readonly formatVersion: typeof BACKUP_FORMAT_VERSION;
+  readonly formatVersion: number;
   readonly id: string;
   readonly origin: BackupOrigin;
   /** True for the state that a recovery was about to replace. */
@@ -31,7 +31,7 @@ export type BackupHeader = {
   readonly cluster: ClusterIdentity;
   /** Time just before the etcd snapshot was taken, in epoch milliseconds. Later changes are not in the backup. */
   readonly createdAt: number;
-  /** Orders the backups of a cluster name whatever the clock said: `createdAt`, or more if an earlier backup has that much. Absent up to 0.4.0. */
+  /** Orders the backups of a cluster name whatever the clock said: `createdAt`, or more if an earlier backup has that much. Undefined: `createdAt`. */
   readonly sequence?: number;
   /**
    * Kubernetes version that the control plane runs, for example "v1.34.4". During an upgrade it is older than that in
@@ -105,8 +105,7 @@ export type BackupManifest = Pick<BackupHeader, 'formatVersion' | 'id' | 'cluste
   /** When the cluster was created, in epoch milliseconds. */
   readonly clusterCreatedAt: number;
   /**
-   * Settings that CLI commands have made: pauses, approvals, overridden fields and a backup schedule. undefined if there were none, or if
-   * the Slipway release that made the backup did not store them. The key's name is part of backup format 1.
+   * Settings that CLI commands have made: pauses, approvals, overridden fields and a backup schedule. Undefined: none.
    */
   readonly sayings?: UserSettings;
   readonly parts: readonly BackupPart[];
@@ -134,9 +133,9 @@ export type BackupSecrets = {
   readonly interned: Readonly<Record<string, string>>;
   /** Secrets that ClusterResourceSets deliver, by reference. */
   readonly delivered: Readonly<Record<string, string>>;
-  /** Undefined if the cluster has no provisioner, or if the Slipway release that made the backup did not store pools. */
+  /** The pools of the cluster's provisioners. Undefined: the backup has none. */
   readonly pools?: readonly BackupPool[];
-  /** The cluster's hosts that users added. Undefined if it has none, or if the release that made the backup did not store them. */
+  /** The cluster's hosts that users added. Undefined: the backup has none. */
   readonly hosts?: readonly BackupHost[];
 };
 

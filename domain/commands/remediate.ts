@@ -43,7 +43,7 @@ function replaceLate(state: ClusterState, late: SeenSignal, now: number): Cluste
   const decision = decideLateStart(state, late, now);
   const machine = state.machines.find(({ name }) => name === late.machine);
   if (decision.action !== 'reprovision' || machine === undefined) return state;
-  return startAction(state, { machine, rung: 'reprovision', signal: late, reasons: decision.reasons }, now);
+  return startAction(state, { machine, action: 'reprovision', signal: late, reasons: decision.reasons }, now);
 }
 
 function remediateUnhealthy(state: ClusterState, machine: Machine, now: number): ClusterState {
@@ -52,7 +52,7 @@ function remediateUnhealthy(state: ClusterState, machine: Machine, now: number):
   if (underWay !== undefined && underWay.phase !== 'Waiting') return state;
   const decision = decideRemediation(state, machine, now);
   if (decision.action === 'none') return state;
-  if (decision.action !== 'wait') return startAction(state, { ...decision, machine, rung: decision.action }, now);
+  if (decision.action !== 'wait') return startAction(state, { ...decision, machine, action: decision.action }, now);
   return underWay === undefined ? state : replaceRemediation(state, underWay, { ...underWay, waitsFor: decision.reasons });
 }
 
@@ -61,7 +61,7 @@ const keptAttempts = 10;
 
 type Attempt = {
   readonly machine: Machine;
-  readonly rung: RemediationAction;
+  readonly action: RemediationAction;
   readonly signal: SeenSignal;
   readonly reasons: readonly string[];
   /** The person who asked for the remediation. Undefined: Slipway started it by itself. */
@@ -71,22 +71,22 @@ type Attempt = {
 /**
  * Starts a remediation action (restart, reprovision or breakfix) on a Machine, as part of its current remediation or as a new operation.
  */
-function startAction(state: ClusterState, { machine, rung, signal, reasons, asked }: Attempt, now: number): ClusterState {
+function startAction(state: ClusterState, { machine, action, signal, reasons, asked }: Attempt, now: number): ClusterState {
   const { name } = machine;
   const { actor, reason: said }: Asked = asked ?? { actor: automatic };
   const reason = [...(said === undefined ? [] : [said]), ...reasons].join('; ').slice(0, 1000);
-  const deletion = { actor, at: now, reason, ...(rung === 'breakfix' ? { keep: true as const } : {}) };
-  const progress: Pick<Remediation, 'phase' | 'asked'> = { phase: phaseDuring(rung), ...(actor === automatic ? {} : { asked: true }) };
-  const tried = { rung, at: now };
+  const deletion = { actor, at: now, reason, ...(action === 'breakfix' ? { keep: true as const } : {}) };
+  const progress: Pick<Remediation, 'phase' | 'asked'> = { phase: phaseDuring(action), ...(actor === automatic ? {} : { asked: true }) };
+  const tried = { action, at: now };
   const underWay = remediationOf(state, name);
   if (underWay !== undefined) {
     const { waitsFor: _before, ...rest } = underWay;
     const next = replaceRemediation(state, underWay, { ...rest, ...progress, tried: [...rest.tried, tried].slice(-keptAttempts) });
-    return rung === 'restart' ? next : markToGo(next, name, deletion);
+    return action === 'restart' ? next : markToGo(next, name, deletion);
   }
   const scope = [{ ...ownerOf(machine), machine: name }];
   const begun =
-    rung === 'restart'
+    action === 'restart'
       ? startOperation(state, { verb: 'repair', scope, ...operationFor({ actor, reason }, [reason], now) })
       : beginReplacement(state, name, deletion);
   if (begun === undefined) return state;
@@ -104,8 +104,8 @@ function startAction(state: ClusterState, { machine, rung, signal, reasons, aske
   return { ...begun, remediations: [...(begun.remediations ?? []), remediation] };
 }
 
-/** A user's request to remediate a Machine. `rung` is the first action, such as restart; it defaults to the next untried action. */
-export type RemediateRequest = Caller & { readonly machine: string; readonly rung?: RemediationAction };
+/** A user's request to remediate a Machine. `action` is the first action, such as restart; it defaults to the next untried action. */
+export type RemediateRequest = Caller & { readonly machine: string; readonly action?: RemediationAction };
 
 /** Remediates one Machine now, even if a limit holds automatic remediations. */
 export function remediate(state: ClusterState, request: RemediateRequest, now: number): Decision {
@@ -113,7 +113,7 @@ export function remediate(state: ClusterState, request: RemediateRequest, now: n
   const machine = state.machines.find((each) => each.name === name);
   if (machine === undefined) return refuse('NotFound', `cluster ${state.identity.name} has no Machine ${name}`);
   const late = lateStarts(state).find((each) => each.machine === name && each.since <= now);
-  const wanted = request.rung ?? (late === undefined ? undefined : 'reprovision');
+  const wanted = request.action ?? (late === undefined ? undefined : 'reprovision');
   if (!isRemediable(machine) && (late === undefined || wanted !== 'reprovision')) {
     return refuse(
       'Conflict',
@@ -134,14 +134,14 @@ export function remediate(state: ClusterState, request: RemediateRequest, now: n
   }
   const decision = decideRemediation(state, machine, now, true);
   if (decision.action === 'wait') return refuse('Conflict', ...decision.reasons);
-  const rung = wanted ?? (decision.action === 'none' ? 'restart' : decision.action);
-  const fixed = rung === 'restart' ? undefined : whyIrreplaceable(state.desired, machine);
+  const action = wanted ?? (decision.action === 'none' ? 'restart' : decision.action);
+  const fixed = action === 'restart' ? undefined : whyIrreplaceable(state.desired, machine);
   if (fixed !== undefined) return refuse('Conflict', fixed);
   const requested = { machine: name, signal: 'Requested', message: 'a person asked for it', since: now };
   const signal = signalsOf(state).find((seen) => seen.machine === name) ?? late ?? requested;
-  const next = startAction(state, { machine, rung, signal, reasons: [signal.message], asked: request }, now);
+  const next = startAction(state, { machine, action, signal, reasons: [signal.message], asked: request }, now);
   if (next === state) return refuse('Conflict', ...replace(state, request, now).reasons);
-  return accept(next, 'started', { reasons: [`${rung} of Machine ${name}`] });
+  return accept(next, 'started', { reasons: [`${action} of Machine ${name}`] });
 }
 
 /**

@@ -36,7 +36,6 @@ function apply(before: FleetState | undefined, { fleet, members, ...options }: A
   const { history = [], version = 0, hold, since = now, told, watchedSince } = before ?? {};
   const isRepeated = isBusy && members.every((member) => old.get(member.identity.name)?.manifest === member.manifest);
   const state: FleetState = {
-    schemaVersion: 1,
     name: fleet.name,
     options: { ...(isRepeated && defined({ outsideWindow: before.options.outsideWindow })), ...options, askedAt: now },
     waves: reopen(withDropped(waves, before?.waves ?? []), now),

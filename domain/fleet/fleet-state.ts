@@ -76,7 +76,6 @@ export type FleetOptions = Omit<ApplyRequest, 'desired' | 'placement' | 'plan' |
 
 /** Everything that the fleet workflow knows, as one JSON value without secrets. The store keeps it (ADR 41). */
 export type FleetState = {
-  readonly schemaVersion: 1;
   readonly name: string;
   readonly options: FleetOptions;
   readonly waves: readonly FleetWave[];

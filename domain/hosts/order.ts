@@ -2,7 +2,6 @@ import { defined } from '../../api/defined.ts';
 import type { KnownParameters } from '../../api/desired-cluster.ts';
 import type { Provisioner } from '../../api/host-pool.ts';
 import { selects } from '../../api/label-selector.ts';
-import { nameOpenStackPool, openStackProviderID } from '../../api/provider-name.ts';
 import type { ProvisionerAnswer } from '../../api/provisioner-protocol.ts';
 import type { OrderedPlace } from '../network/reach.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
@@ -162,7 +161,7 @@ export function chooseRoute(order: Order, { bastion, orders }: PoolState): 'dire
   return own.some(({ isBehindBastion }) => isBehindBastion !== true) ? 'direct' : 'wait';
 }
 
-/** Returns the hash of what a PrepareRequest depends on. Without a bastion it is that of the parameters, as earlier versions stored it. */
+/** Returns the hash of what a PrepareRequest depends on. Another hash would make each pool prepare its clusters again. */
 export function preparationHash({ parameters, bastion }: Pick<Provisioner, 'parameters' | 'bastion'>): string {
   return canonicalHash(bastion === undefined ? parameters : [parameters, 'bastion']);
 }
@@ -254,10 +253,9 @@ export function describePhase({ phase }: Order): string {
   ];
 }
 
-/** Returns what a Machine on an ordered host keeps of it. Earlier versions recorded no provider ID, but OpenStack's follows from the ID. */
-export function orderedPlace(pool: string, { cluster, machineId, providerID, nodeLabels }: OrderedHost): OrderedPlace {
-  const ofOpenStack = pool === nameOpenStackPool(cluster) ? openStackProviderID(machineId) : undefined;
-  return { pool, labels: nodeLabels, ...defined({ providerID: providerID ?? ofOpenStack }) };
+/** Returns what a Machine on an ordered host keeps of it. */
+export function orderedPlace(pool: string, { providerID, nodeLabels }: OrderedHost): OrderedPlace {
+  return { pool, labels: nodeLabels, ...defined({ providerID }) };
 }
 
 /** True if the provisioner has made a load balancer of its cloud, so that the cluster needs no machines for one. */

@@ -33,7 +33,7 @@ export function findEvents(state: ClusterState, now: number): readonly MirrorEve
     onMachine(machine, 'Unhealthy', [signal, since], message),
   );
   const ofRemediations = remediationsUnderWay(state).flatMap(({ machine, tried, message }) =>
-    tried.map(({ rung, at }) => onMachine(machine, 'Remediating', [at], `${rung}: ${message}`)),
+    tried.map(({ action, at }) => onMachine(machine, 'Remediating', [at], `${action}: ${message}`)),
   );
   const ofWaits = findWaits({ state }, now).map((wait): MirrorEvent => {
     const owner = ownersIn(state.desired).find((each) => describeOwner(each) === wait.subject);

@@ -5,7 +5,7 @@ const loopback = '127.0.0.1';
 
 export type HostAndPort = { readonly host: string; readonly port: number };
 
-/** A Machine's SSH endpoint. `ssh` is undefined for root on the provider host's 127.0.0.1; older releases recorded only the port. */
+/** A Machine's SSH endpoint. `ssh` is undefined for root on the provider host's 127.0.0.1. */
 export type SshReach = { readonly sshPort: number; readonly ssh?: OwnSsh };
 
 /** SSH address and user of a host. `hostKey` is its existing public key ("ssh-ed25519 AAAA…"); undefined if Slipway created the key. */

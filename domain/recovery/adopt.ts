@@ -11,7 +11,6 @@ import { findDesired, ownersIn, type Owner } from '../state/owner.ts';
 import { withOperation } from '../state/update-state.ts';
 import type { Standing } from '../state/standing.ts';
 import { withoutReturn } from '../steps/take-back.ts';
-import { upgradeStanding } from './upgrade-state.ts';
 
 /** A cluster whose record has only a part of its state, as found in the store and in its infrastructure. */
 export type AdoptableCluster = {
@@ -40,13 +39,12 @@ export function adoptedState(
 ): ClusterState {
   const { actor, reason, now } = found;
   const state: ClusterState = {
-    schemaVersion: 1,
     identity: found.identity,
     host: found.host,
     createdAt: found.createdAt,
     revision: found.revision,
     desired: found.desired,
-    ...(found.standing === undefined ? {} : upgradeStanding(found.standing, found.desired)),
+    ...found.standing,
     phase: 'Provisioning',
     ...defined({ allocation: found.allocation }),
     infrastructureReady: found.infrastructurePresent,

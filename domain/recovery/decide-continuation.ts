@@ -8,7 +8,7 @@ export type Save = {
   readonly after?: number;
 };
 
-/** A cluster's record in the store. `state` is undefined if the record has only a part of it, as those of 0.3.0 have. */
+/** A cluster's record in the store. `state` is undefined if the record has only a part of it. */
 export type Stored = Pick<ClusterState, 'identity' | 'version' | 'revision' | 'machines' | 'createdAt'> & {
   readonly state: ClusterState | undefined;
 };
@@ -18,7 +18,7 @@ export type LastRun = {
   readonly isOpen: boolean;
   readonly generation: 'older' | 'same' | 'newer';
   readonly save?: Save & { readonly isDone: boolean };
-  /** The saved state with the commands that came after it, which 0.3.0 and older answered without saving. */
+  /** The saved state with the commands that came after it, which an older workflow may have answered without saving. */
   readonly answered?: ClusterState;
 };
 

@@ -70,7 +70,6 @@ export function stateOfLostCluster(lost: LostCluster, changeRequest: { readonly 
     .filter(({ uid }) => !known.has(uid))
     .map((one) => leaving(machineOf(one, lost), changeRequest, 'it is not in the backup'));
   return {
-    schemaVersion: 1,
     identity,
     host,
     createdAt,

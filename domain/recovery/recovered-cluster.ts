@@ -29,16 +29,10 @@ export function recoveredCluster(request: {
   const desired = atVersions(restorable.desired, kubernetesVersion);
   const state: ClusterState = {
     ...newCluster({ placement, desired, now: changeRequest.now }),
-    ...defined({ backupSchedule }),
-    ...(patchSchedule === undefined ? {} : { patchSchedule: withoutNextRun(patchSchedule) }),
+    ...defined({ backupSchedule, patchSchedule }),
     // The backup's etcd snapshot already contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,
     recovery: { backup: { id, createdAt, kubernetesVersion }, from, acceptedAt: changeRequest.now, lost: [], stopped: true },
   };
   return startOperation(state, { verb: 'recover', onFailure: 'block', ...changeRequest });
-}
-
-/** Drops the run that an older Slipway version had planned, because the new cluster would take it for a run that it has missed. */
-function withoutNextRun({ nextAt: _ofOriginal, ...schedule }: PatchSchedule): PatchSchedule {
-  return schedule;
 }

@@ -26,5 +26,5 @@ export function lastReplacement(state: ClusterState, owner: Owner): number | und
 function replacementsOf({ remediations = [] }: ClusterState, owner: Owner): readonly { readonly at: number; readonly attempt: number }[] {
   return remediations
     .filter((remediation) => isSameOwner(remediation.owner, owner) && remediation.phase !== 'Recovered')
-    .flatMap(({ tried, attempt }) => tried.filter(({ rung }) => rung !== 'restart').map(({ at }) => ({ at, attempt })));
+    .flatMap(({ tried, attempt }) => tried.filter(({ action }) => action !== 'restart').map(({ at }) => ({ at, attempt })));
 }

@@ -52,10 +52,15 @@ export function decideRemediation(
   );
   const found = signalsOf(state).flatMap((signal): readonly Due[] => {
     const rule = signal.machine === machine.name ? rules.get(signal.signal) : undefined;
-    if (rule === undefined || rule.rung === 'ignore') return [];
+    if (rule === undefined || rule.action === 'ignore') return [];
     const { since, confirmedAt } = countFrom(signal, state);
-    const due = { signal, since, rung: rule.rung, dueAt: Math.max(confirmedAt, Math.max(since, workEndedAt) + rule.afterSeconds * 1000) };
-    return [rule.rung === 'restart' && restart !== undefined ? afterRestart(due, restart, machine) : due];
+    const due = {
+      signal,
+      since,
+      action: rule.action,
+      dueAt: Math.max(confirmedAt, Math.max(since, workEndedAt) + rule.afterSeconds * 1000),
+    };
+    return [rule.action === 'restart' && restart !== undefined ? afterRestart(due, restart, machine) : due];
   });
   if (found.length === 0) return { action: 'none', reasons: ['no signal shows that the Machine is unhealthy'] };
   const held = findOwnHold(state, machine, asked);
@@ -72,15 +77,15 @@ export function decideRemediation(
   }
   const [first] = found
     .filter((each) => asked || each.dueAt <= now)
-    .toSorted((a, b) => REMEDIATION_ACTIONS.indexOf(b.rung) - REMEDIATION_ACTIONS.indexOf(a.rung));
+    .toSorted((a, b) => REMEDIATION_ACTIONS.indexOf(b.action) - REMEDIATION_ACTIONS.indexOf(a.action));
   if (first === undefined) return { action: 'none', reasons: ['nothing is due'] };
   const { signal } = first;
-  const isAgain = first.rung === 'reprovision' && isJustReinstalled(machine, now);
-  const rung = isAgain ? 'breakfix' : first.rung;
-  const hold = findRemediationWait(state, { machine, signal: signal.signal, rung, asked }, now);
+  const isAgain = first.action === 'reprovision' && isJustReinstalled(machine, now);
+  const action = isAgain ? 'breakfix' : first.action;
+  const hold = findRemediationWait(state, { machine, signal: signal.signal, action, asked }, now);
   const reasons = [signal.message, ...(first.restart === undefined ? [] : [describeRestart(first.restart)])];
   if (isAgain) reasons.push('its host was installed anew less than a day ago');
-  if (hold === undefined) return { action: rung, signal, reasons };
+  if (hold === undefined) return { action, signal, reasons };
   // Starts a Machine that has stopped again after a restart, because its replacement has to wait and another start does no harm.
   const isOffAgain = signal.signal === 'MachineStopped' && first.restart !== undefined && first.restart.notHelped === undefined;
   return isOffAgain ? { action: 'restart', signal, reasons } : { action: 'wait', ...hold };
@@ -105,7 +110,7 @@ function countFrom({ since, heardAt }: SeenSignal, { watchedSince = 0 }: Cluster
 type Due = {
   readonly signal: SeenSignal;
   readonly since: number;
-  readonly rung: RemediationAction;
+  readonly action: RemediationAction;
   readonly dueAt: number;
   readonly restart?: Restart;
 };
@@ -118,7 +123,7 @@ type Restart = Remediation['tried'][number];
 function afterRestart(due: Due, restart: Restart, { infrastructure }: Machine): Due {
   const mayReturn = restart.notHelped === undefined && isOfNode(due.signal.signal);
   const { bootMs: patienceMs = mayReturn ? surelyMs : 0 } = abilitiesOf(infrastructure);
-  return { ...due, rung: 'reprovision', restart, dueAt: Math.max(due.dueAt, due.since + patienceMs) };
+  return { ...due, action: 'reprovision', restart, dueAt: Math.max(due.dueAt, due.since + patienceMs) };
 }
 
 /** Decides whether to replace a Machine whose Node has not appeared within nodeStartupTimeout. */
@@ -132,7 +137,7 @@ export function decideLateStart(state: ClusterState, late: SeenSignal, now: numb
   if (late.since > now) {
     return { action: 'wait', reasons: ['it is starting'], waitsFor: `Machine ${machine.name} to become a Node`, until: late.since };
   }
-  const hold = findRemediationWait(state, { machine, signal: late.signal, rung: 'reprovision', asked: false }, now);
+  const hold = findRemediationWait(state, { machine, signal: late.signal, action: 'reprovision', asked: false }, now);
   return hold === undefined ? { action: 'reprovision', signal: late, reasons: [late.message] } : { action: 'wait', ...hold };
 }
 
@@ -165,7 +170,7 @@ function findOwnHold(state: ClusterState, machine: Machine, asked = false): Reme
 
 /** Returns the Machine's last restart if it is recent enough that a new failure calls for a replacement instead. */
 function lastRestart(own: readonly Remediation[], now: number): Restart | undefined {
-  return own.flatMap(({ tried }) => tried.filter(({ rung, endedAt = 0 }) => rung === 'restart' && endedAt > now - againMs)).at(-1);
+  return own.flatMap(({ tried }) => tried.filter(({ action, endedAt = 0 }) => action === 'restart' && endedAt > now - againMs)).at(-1);
 }
 
 function describeRestart({ notHelped }: Restart): string {

@@ -12,7 +12,7 @@ import { lastReplacement, replacementsBefore } from './attempts.ts';
 import { limitsFor, coolDownEndsAt, type UnhealthyLimit } from './pool-health.ts';
 import { isStepRunning } from '../state/plan-parts.ts';
 
-type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly rung: RemediationAction; readonly asked: boolean };
+type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly action: RemediationAction; readonly asked: boolean };
 
 /** The wait of an unhealthy Machine, which is its subject. `waitsFor` names no command, because `findWaits` lists those that work. */
 export type RemediationWait = Omit<Wait, 'subject'> & Required<Pick<Wait, 'waitsFor'>>;
@@ -49,8 +49,8 @@ function isGone(signal: Signal): boolean {
 }
 
 /** True if the remediation only starts a stopped Machine. This is always safe, and etcd or a running step may be waiting for it. */
-function isStart({ signal, rung }: Wanted): boolean {
-  return signal === 'MachineStopped' && rung === 'restart';
+function isStart({ signal, action }: Wanted): boolean {
+  return signal === 'MachineStopped' && action === 'restart';
 }
 
 /**
@@ -93,8 +93,8 @@ function forQuorum({ health, identity }: ClusterState): RemediationWait | undefi
   };
 }
 
-function forAddress({ desired }: ClusterState, { machine, rung }: Wanted): RemediationWait | undefined {
-  const why = rung === 'restart' ? undefined : whyIrreplaceable(desired, machine);
+function forAddress({ desired }: ClusterState, { machine, action }: Wanted): RemediationWait | undefined {
+  const why = action === 'restart' ? undefined : whyIrreplaceable(desired, machine);
   return why === undefined ? undefined : { reasons: [why], waitsFor: 'a person to fix the machine', person: true };
 }
 
@@ -102,9 +102,9 @@ function forAddress({ desired }: ClusterState, { machine, rung }: Wanted): Remed
  * Remediates control-plane Machines one at a time. The next remediation waits until the previous replacement is an etcd voter, because etcd
  * needs all remaining members until then.
  */
-function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted): RemediationWait | undefined {
+function forControlPlane(state: ClusterState, { machine, signal, action }: Wanted): RemediationWait | undefined {
   // The remediation of a dead control plane does not wait for other joins, because no etcd member can join until the dead one is removed.
-  const isDown = isGone(signal) || (rung !== 'restart' && (signal === 'MachineStopped' || signal === 'APIServerDown'));
+  const isDown = isGone(signal) || (action !== 'restart' && (signal === 'MachineStopped' || signal === 'APIServerDown'));
   if (machine.role !== 'control-plane' || isDown) return undefined;
   const controlPlanes = state.machines.filter(({ role }) => role === 'control-plane');
   const [other] = remediationsBeside(state, machine);
@@ -117,7 +117,7 @@ function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted)
   }
   const { replicas } = state.desired.controlPlane;
   const voting = controlPlanes.filter((each) => isStaying(each) && hasJoined(each)).length;
-  if (rung === 'restart' || !hasJoined(machine) || voting >= replicas) return undefined;
+  if (action === 'restart' || !hasJoined(machine) || voting >= replicas) return undefined;
   return {
     reasons: [
       `only ${voting} of ${replicas} control-plane Machines have joined: none of them can be removed until another has joined etcd`,
@@ -136,12 +136,12 @@ function goAhead({ name }: Machine): string {
 }
 
 /** Holds remediations while too many Machines of the owner are unhealthy at once, and for five minutes after that. */
-function forUnhealthy(state: ClusterState, { machine, signal, rung }: Wanted, now: number): RemediationWait | undefined {
+function forUnhealthy(state: ClusterState, { machine, signal, action }: Wanted, now: number): RemediationWait | undefined {
   const owner = ownerOf(machine);
   // Replacing a Machine that no longer exists loses nothing, so only limits from the manifest apply.
   const limits = limitsFor(state, owner).filter(({ isFromManifest }) => isFromManifest || !isGone(signal));
-  const exceeded = limits.find((limit) => isOutside(limit, rung));
-  if (exceeded !== undefined) return describeLimit(exceeded, { machine, rung });
+  const exceeded = limits.find((limit) => isOutside(limit, action));
+  if (exceeded !== undefined) return describeLimit(exceeded, { machine, action });
   const until = isGone(signal) ? undefined : coolDownEndsAt(state, owner, now);
   if (until === undefined) return undefined;
   return {
@@ -155,8 +155,8 @@ function forUnhealthy(state: ClusterState, { machine, signal, rung }: Wanted, no
  * Holds replacements of workers while the health watch cannot read Nodes. More of the pool may be unhealthy then than the limit allows, and
  * a new worker could not join anyway. Control planes are not held, because replacing one may bring the API server back.
  */
-function forUnseen({ health }: ClusterState, { machine, signal, rung }: Wanted): RemediationWait | undefined {
-  if (health?.unseen === undefined || machine.role === 'control-plane' || rung === 'restart' || isGone(signal)) return undefined;
+function forUnseen({ health }: ClusterState, { machine, signal, action }: Wanted): RemediationWait | undefined {
+  if (health?.unseen === undefined || machine.role === 'control-plane' || action === 'restart' || isGone(signal)) return undefined;
   const owner = describeOwner(ownerOf(machine));
   return {
     reasons: [`${health.unseen}, so Slipway cannot see how many Machines of ${owner} are healthy: ${goAhead(machine)}`],
@@ -168,18 +168,18 @@ function forUnseen({ health }: ClusterState, { machine, signal, rung }: Wanted):
  * Returns how many Machines count as unhealthy for a remediation limit. For a restart, which removes nothing, the default limit ignores
  * Machines that are joining or being removed.
  */
-function countAgainst({ isFromManifest, sick, unhealthy }: UnhealthyLimit, rung: RemediationAction): number {
-  return rung === 'restart' && !isFromManifest ? sick : unhealthy;
+function countAgainst({ isFromManifest, sick, unhealthy }: UnhealthyLimit, action: RemediationAction): number {
+  return action === 'restart' && !isFromManifest ? sick : unhealthy;
 }
 
-function isOutside(limit: UnhealthyLimit, rung: RemediationAction): boolean {
-  const unhealthy = countAgainst(limit, rung);
+function isOutside(limit: UnhealthyLimit, action: RemediationAction): boolean {
+  const unhealthy = countAgainst(limit, action);
   return unhealthy < limit.allowed.min || unhealthy > limit.allowed.max;
 }
 
-function describeLimit(limit: UnhealthyLimit, { machine, rung }: Pick<Wanted, 'machine' | 'rung'>): RemediationWait {
+function describeLimit(limit: UnhealthyLimit, { machine, action }: Pick<Wanted, 'machine' | 'action'>): RemediationWait {
   const { of, count, sick, allowed } = limit;
-  const unhealthy = countAgainst(limit, rung);
+  const unhealthy = countAgainst(limit, action);
   const others = unhealthy - sick;
   const parts = others === 0 ? '' : ` (${others} of them leaving or not Ready yet)`;
   const range = allowed.min > 1 ? `${allowed.min} to ${allowed.max}` : `at most ${allowed.max}`;
@@ -234,8 +234,8 @@ function remediationsBeside(state: ClusterState, machine: Machine): readonly Rem
 }
 
 /** Delays or stops the replacement of a Machine if several replacements in a row have failed before it. */
-function forRetries(state: ClusterState, { machine, rung }: Wanted, now: number): RemediationWait | undefined {
-  if (rung === 'restart') return undefined;
+function forRetries(state: ClusterState, { machine, action }: Wanted, now: number): RemediationWait | undefined {
+  if (action === 'restart') return undefined;
   const owner = ownerOf(machine);
   const { maxRetry = usualRetries, retryPeriodSeconds = 0 } =
     machine.role === 'control-plane' ? (state.desired.controlPlane.remediation ?? {}) : {};

@@ -80,15 +80,14 @@ export function recordAlerts(state: ClusterState, { uid, firing, resolved }: Ale
  */
 const validMs = 13 * 3_600_000;
 
-/** Removes alerts that Alertmanager no longer repeats. An alert without `heardAt`, stored by an older version, counts as received now. */
+/** Removes alerts that Alertmanager no longer repeats. */
 export function expireAlerts(state: ClusterState, now: number): ClusterState {
   const { identity, alerts } = state;
   if (alerts === undefined) return state;
-  const firing = alerts.filter(({ heardAt }) => heardAt === undefined);
-  return recordAlerts(state, { uid: identity.uid, firing, resolved: alerts.filter(({ heardAt = now }) => heardAt + validMs <= now) }, now);
+  return recordAlerts(state, { uid: identity.uid, firing: [], resolved: alerts.filter(({ heardAt }) => heardAt + validMs <= now) }, now);
 }
 
 /** Returns when the alerts expire (epoch milliseconds). */
 export function alertExpiries({ alerts = [] }: ClusterState, now: number): readonly number[] {
-  return alerts.map(({ heardAt = now }) => heardAt + validMs).filter((at) => at > now);
+  return alerts.map(({ heardAt }) => heardAt + validMs).filter((at) => at > now);
 }

@@ -28,7 +28,7 @@ const knownRules = once((_desired: DesiredCluster) => new Map<string, Rules>());
 
 /** Returns the action with which a Machine's remediation for a signal begins. Undefined: no rule acts on the signal. */
 export function actionFor(desired: DesiredCluster, machine: Machine, signal: Signal): RemediationAction | undefined {
-  const action = rulesOf(desired, ownerOf(machine)).get(signal)?.rung;
+  const action = rulesOf(desired, ownerOf(machine)).get(signal)?.action;
   return action === 'ignore' ? undefined : action;
 }
 
@@ -41,11 +41,11 @@ function findRules(desired: DesiredCluster, owner: Owner): Rules {
   const { remediation = {} } = desired;
   const checks = healthChecksOf(desired, owner);
   const builtIn = checks.length === 0 ? BUILT_IN_RULES : BUILT_IN_RULES.filter(({ signal }) => !isOfNode(signal));
-  const rungs = toMap([...BUILT_IN_RULES, ...(remediation.rules ?? [])]);
+  const rules = toMap([...BUILT_IN_RULES, ...(remediation.rules ?? [])]);
   const checked = checks.flatMap(({ nodeConditions }) =>
     nodeConditions.map(({ type, status, timeoutSeconds }): RemediationRule => {
       const signal = `${type}=${status}`;
-      return { signal, rung: 'restart', ...rungs.get(signal), afterSeconds: timeoutSeconds };
+      return { signal, action: 'restart', ...rules.get(signal), afterSeconds: timeoutSeconds };
     }),
   );
   // If two health checks name the same condition, the shorter timeout applies.

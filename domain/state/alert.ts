@@ -10,14 +10,12 @@ export type MachineAlert = {
   readonly message: string;
   /** Epoch milliseconds when the alert began to fire, by the clock of the sender. */
   readonly since: number;
-  /**
-   * When Alertmanager last sent this alert (epoch milliseconds, workflow time). Undefined in an incoming report, and if an older version
-   * stored the alert.
-   */
-  readonly heardAt?: number;
   /** Alertmanager group that the alert came with. Undefined: the sender's messages do not list the whole group. */
   readonly group?: string;
 };
+
+/** An alert in a cluster's state. `heardAt` is when Alertmanager last sent it (epoch milliseconds, workflow time). */
+export type HeardAlert = MachineAlert & { readonly heardAt: number };
 
 /** Changes to a cluster's alerts. Alerts that the report does not name stay as they are. */
 export type AlertReport = {

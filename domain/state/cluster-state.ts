@@ -1,5 +1,5 @@
 import type { DesiredCluster, ResourceSet } from '../../api/desired-cluster.ts';
-import type { MachineAlert } from './alert.ts';
+import type { HeardAlert } from './alert.ts';
 import type { BackupStale } from './backup-stale.ts';
 import type { BreakfixTicket } from './breakfix.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
@@ -29,7 +29,6 @@ export type ClusterPhase = 'Pending' | 'Provisioning' | 'Provisioned' | 'Deletin
  * continue-as-new and returns it to queries. It holds no secrets.
  */
 export type ClusterState = {
-  readonly schemaVersion: 1;
   readonly identity: ClusterIdentity;
   /** Provider host that the cluster runs on. */
   readonly host: string;
@@ -65,7 +64,7 @@ export type ClusterState = {
   /** Size of etcd's largest database after the last defragmentation. */
   readonly defragmentedBytes?: number;
   /** Firing alerts about Machines, as received from Alertmanager. */
-  readonly alerts?: readonly MachineAlert[];
+  readonly alerts?: readonly HeardAlert[];
   /** Remediations of unhealthy Machines, oldest first: all that are under way and the newest that have ended. */
   readonly remediations?: readonly Remediation[];
   /** Pools that recently had too many unhealthy Machines at once, and when that ended (epoch milliseconds). */

@@ -7,7 +7,6 @@ type NewCluster = { readonly placement: ClusterPlacement; readonly desired: Desi
 
 export function newCluster({ placement, desired, now }: NewCluster): ClusterState {
   return {
-    schemaVersion: 1,
     identity: { installation: placement.installation, name: desired.name, uid: placement.uid },
     host: placement.host,
     createdAt: now,

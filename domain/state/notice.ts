@@ -46,8 +46,8 @@ export type Notice = {
   readonly since: number;
   /** Details of the problem that the notice reports, one line each. */
   readonly reasons: readonly string[];
-  /** Commands that help, the most useful first. Undefined in notices of older versions. */
-  readonly next?: readonly string[];
+  /** Commands that help, the most useful first. */
+  readonly next: readonly string[];
 };
 
 /** State of a notice's delivery. `off`: no receiver is configured. */

@@ -32,7 +32,7 @@ export function isDrainPhase(name: string): name is DrainPhase {
   return drainPhases.some((phase) => phase === name);
 }
 
-export type FixedPhase = Creating | Joining | Removing | Upgrading | Restarting | Maintaining | OfCluster | Retired;
+export type FixedPhase = Creating | Joining | Removing | Upgrading | Restarting | Maintaining | OfCluster;
 
 type Creating = 'infrastructure' | 'NTP' | 'disks' | 'software' | 'SSH and containerd' | 'images' | 'add-on images' | 'flannel images';
 
@@ -139,6 +139,3 @@ type OfCluster =
   | 'inventory'
   | 'machines, network and volumes'
   | 'secrets';
-
-/** Phases that only steps of older versions have recorded. */
-type Retired = 'network' | 'certificates and keys' | 'bootstrap data';

@@ -24,8 +24,8 @@ export function recordRestart(
   if (outcome.kind === 'cancelled') return endRemediation(state, remediation, { outcome: 'CalledOff', now });
   const notHelped = outcome.kind === 'blocked' ? outcome.evidence.message : outcome.notHelped;
   if (notHelped === undefined) return recordRecovered(state, remediation, now);
-  const tried = remediation.tried.map((rung) =>
-    rung.endedAt === undefined ? { ...rung, endedAt: now, notHelped: notHelped.slice(0, 1000) } : rung,
+  const tried = remediation.tried.map((attempt) =>
+    attempt.endedAt === undefined ? { ...attempt, endedAt: now, notHelped: notHelped.slice(0, 1000) } : attempt,
   );
   return replaceRemediation(state, remediation, { ...remediation, phase: 'Waiting', tried });
 }
@@ -54,7 +54,7 @@ export function endRemediation(
   { outcome, now }: { readonly outcome: RemediationOutcome; readonly now: number },
 ): ClusterState {
   const { waitsFor: _before, ...rest } = remediation;
-  const tried = rest.tried.map((rung) => ({ endedAt: now, ...rung }));
+  const tried = rest.tried.map((attempt) => ({ endedAt: now, ...attempt }));
   return forgetOldest(replaceRemediation(state, remediation, { ...rest, tried, endedAt: now, phase: outcome }));
 }
 

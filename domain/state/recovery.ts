@@ -9,7 +9,7 @@ export type Recovery = {
     readonly createdAt: number;
     /** Kubernetes version of the control plane in the backup. The restored control plane has the same version. */
     readonly kubernetesVersion: string;
-    /** Revision of the snapshot. Undefined in recoveries that an older version has begun. */
+    /** Revision of the snapshot. Undefined: not known, as for a recovery onto a new cluster. */
     readonly etcdRevision?: number;
   };
   /** Set if the backup was taken from another cluster. All Machines of the recovered cluster are new then. */

@@ -6,7 +6,7 @@ export type Asked = { readonly actor: string; readonly reason?: string };
 
 /** One attempt to remediate a Machine by restart, reprovision or breakfix. Times are epoch milliseconds, workflow time. */
 export type RemediationAttempt = {
-  readonly rung: RemediationAction;
+  readonly action: RemediationAction;
   readonly at: number;
   readonly endedAt?: number;
   /** Why the Machine was still unhealthy after this attempt of a remediation. */
@@ -73,7 +73,7 @@ export function runningRemediation(state: Remediated, machine: string): Remediat
 
 /** Returns the action that a remediation is trying, or has tried last. */
 export function lastAction({ tried }: Pick<Remediation, 'tried'>): RemediationAction {
-  return tried.at(-1)?.rung ?? 'restart';
+  return tried.at(-1)?.action ?? 'restart';
 }
 
 /** Returns the phase of a remediation while it tries this action. */

@@ -20,11 +20,6 @@ export type PatchSchedule = {
   readonly timeZone?: string;
   /** Who set the schedule. */
   readonly actor: string;
-  /**
-   * When the next patch was to start (epoch milliseconds). Only older Slipway versions stored it, because they had no Temporal schedule for
-   * patches.
-   */
-  readonly nextAt?: number;
 };
 
 export type PatchTimes = Pick<PatchSchedule, 'cron' | 'timeZone'>;

@@ -11,7 +11,7 @@ import type { DrainPhase } from './phase.ts';
 export type Wait = {
   /** What waits: the name of a cluster, control plane, MachineDeployment or Machine, or the ID of an operation. */
   readonly subject: string;
-  /** Role of `subject`, if it is a control plane or MachineDeployment. Records of older versions have none. */
+  /** Role of `subject`, if it is a control plane or MachineDeployment. */
   readonly role?: MachineRole;
   /** Undefined: no decision depends on why this work waits. */
   readonly cause?: WaitCause;

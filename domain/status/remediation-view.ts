@@ -21,11 +21,11 @@ export function viewRemediation(cluster: string, remediation: Remediation) {
     since: isoTime(since),
     phase: phase === 'Restarting' || phase === 'Replacing' ? 'Running' : phase,
     waitsFor,
-    tried: tried.map((rung) => ({
-      rung: rung.rung,
-      startedAt: isoTime(rung.at),
-      endedAt: isoTimeOrNull(rung.endedAt),
-      notHelped: rung.notHelped ?? null,
+    tried: tried.map((attempt) => ({
+      action: attempt.action,
+      startedAt: isoTime(attempt.at),
+      endedAt: isoTimeOrNull(attempt.endedAt),
+      notHelped: attempt.notHelped ?? null,
     })),
     endedAt: isoTimeOrNull(endedAt),
   } as const;

@@ -19,14 +19,14 @@ type State = {
 };
 
 /**
- * Gives the hashes of Machines' templates their second version, and moves `ntp` into `bootstrap`.
+ * Gives the hashes of Machines' templates their second version, moves `ntp` into `bootstrap`, and calls a rule's `rung` its `action`.
  * The hashes in a Machine's `parts`, in `published` and in a step's `brings` keep their values.
  */
 export const machineHashes: Migration = {
   version: 4,
   generation: 29,
 
-  specification: (desired) => mapOwners(desired, withNtpInBootstrap),
+  specification: (desired) => withActions(mapOwners(desired, withNtpInBootstrap)),
 
   cluster(state: State, specifications) {
     const known: readonly Desired[] = specifications.map(({ before }) => before);
@@ -45,6 +45,13 @@ export const machineHashes: Migration = {
 
 function withNtpInBootstrap({ ntp, ...owner }: Owner & { readonly ntp?: Json }): Json {
   return ntp === undefined ? owner : { ...owner, bootstrap: { ...owner.bootstrap, ntp } };
+}
+
+function withActions(desired: { readonly remediation?: { readonly rules?: readonly Json[] } }): Json {
+  const { remediation } = desired;
+  if (remediation?.rules === undefined) return desired;
+  const rules = remediation.rules.map(({ rung: action, ...rule }) => ({ ...rule, action }));
+  return { ...desired, remediation: { ...remediation, rules } };
 }
 
 function convertMachine(machine: Machine, known: readonly Desired[]): Machine {

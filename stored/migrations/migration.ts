@@ -6,16 +6,21 @@ export type Specification = { readonly before: Json; readonly after: Json };
 
 /** The documents that a migration converts one by one, without looking at others. */
 export type SimpleKind =
-  | 'host'
-  | 'hostClaim'
-  | 'pool'
-  | 'order'
-  | 'poolUse'
-  | 'poolListing'
-  | 'probes'
+  | `host${'' | 'Claim' | 'Keys' | 'Move'}`
+  | `pool${'' | 'Use' | 'Wanted' | 'Listing' | 'Seen' | 'Gone'}`
+  | `order${'' | 'Keys'}`
+  | `autoscaler${'Input' | 'Decision'}`
+  | `backup${'Copy' | 'KeyExport'}`
+  | 'addressClaim'
+  | 'drill'
+  | 'fleetWatched'
   | 'journalEntry'
-  | 'autoscalerInput'
-  | 'autoscalerDecision';
+  | 'manager'
+  | 'probes'
+  | 'providerHost'
+  | 'releasedMachine'
+  | 'seed'
+  | 'tombstone';
 
 /**
  * Converts stored data from the version before `version`. Each step is a pure function, and a step that is left out changes nothing.

@@ -19,7 +19,7 @@ const remediation = z.object({
   phase: z.string(),
   since: z.string(),
   endedAt: z.string().nullable(),
-  tried: z.array(z.object({ rung: z.string(), notHelped: z.string().nullable() })),
+  tried: z.array(z.object({ action: z.string(), notHelped: z.string().nullable() })),
 });
 type Remediation = z.output<typeof remediation>;
 
@@ -28,7 +28,7 @@ const cutMs = 600_000;
 
 const tell = (what: string, { since, endedAt, tried }: Remediation): void =>
   note(
-    `${what}: ${tried.map(({ rung }) => rung).join(', ')} in ${((Date.parse(endedAt ?? '') - Date.parse(since)) / 1000).toFixed(1)} s after it was noticed`,
+    `${what}: ${tried.map(({ action }) => action).join(', ')} in ${((Date.parse(endedAt ?? '') - Date.parse(since)) / 1000).toFixed(1)} s after it was noticed`,
   );
 
 test('the only control plane is replaced after its Node was deleted', async () => {
@@ -71,19 +71,19 @@ test('in a cluster of 3 control planes and 2 workers, each failed machine gets t
   const killed = Date.now();
   await docker.getContainer(worker).kill();
   const restarted = await ended(worker, 1);
-  expect(restarted).toMatchObject({ signal: 'MachineStopped', phase: 'Recovered', tried: [{ rung: 'restart', notHelped: null }] });
+  expect(restarted).toMatchObject({ signal: 'MachineStopped', phase: 'Recovered', tried: [{ action: 'restart', notHelped: null }] });
   tell('a worker was killed', restarted);
   note(`killed → Ready in ${((Date.parse(restarted.endedAt ?? '') - killed) / 1000).toFixed(1)} s`);
 
   await docker.getContainer(controlPlane).kill();
   const voting = await ended(controlPlane, 1);
-  expect(voting).toMatchObject({ phase: 'Recovered', tried: [{ rung: 'restart' }] });
+  expect(voting).toMatchObject({ phase: 'Recovered', tried: [{ action: 'restart' }] });
   tell('a control plane was killed', voting);
 
   const exec = async (machine: string, script: string) => installation.succeed(['ssh', machine, '--', 'sh', '-c', script]);
   await exec(other, 'systemctl stop kubelet');
   const heard = await ended(other, 1);
-  expect(heard).toMatchObject({ signal: 'Ready=Unknown', phase: 'Recovered', tried: [{ rung: 'restart' }] });
+  expect(heard).toMatchObject({ signal: 'Ready=Unknown', phase: 'Recovered', tried: [{ action: 'restart' }] });
   tell('a kubelet was stopped', heard);
 
   // Stops the kubelet on etcd's leader. etcd keeps running without it, so Slipway must restart the Machine instead of replacing it.
@@ -91,7 +91,7 @@ test('in a cluster of 3 control planes and 2 workers, each failed machine gets t
   await moveEtcdLeader(controlPlane, leading);
   await exec(leading, 'systemctl stop kubelet');
   const led = await ended(leading, 1);
-  expect(led).toMatchObject({ signal: 'Ready=Unknown', phase: 'Recovered', tried: [{ rung: 'restart' }] });
+  expect(led).toMatchObject({ signal: 'Ready=Unknown', phase: 'Recovered', tried: [{ action: 'restart' }] });
   tell("the kubelet of etcd's leader was stopped", led);
 
   // While the API endpoint is down no Node can report its status, so Slipway must not treat the Nodes as unhealthy.
@@ -106,13 +106,13 @@ test('in a cluster of 3 control planes and 2 workers, each failed machine gets t
   await kubectl('run', 'left', `--image=${probeImage}`, `--overrides=${JSON.stringify({ spec: { nodeName: other } })}`);
   await docker.getContainer(other).remove({ force: true, v: true });
   const replaced = await ended(other, 2);
-  expect(replaced).toMatchObject({ signal: 'MachineGone', phase: 'Replaced', tried: [{ rung: 'reprovision' }] });
+  expect(replaced).toMatchObject({ signal: 'MachineGone', phase: 'Replaced', tried: [{ action: 'reprovision' }] });
   tell('a worker was removed', replaced);
 
   const removed = Date.now();
   await docker.getContainer(controlPlane).remove({ force: true, v: true });
   const member = await ended(controlPlane, 2);
-  expect(member).toMatchObject({ signal: 'MachineGone', phase: 'Replaced', tried: [{ rung: 'reprovision' }] });
+  expect(member).toMatchObject({ signal: 'MachineGone', phase: 'Replaced', tried: [{ action: 'reprovision' }] });
   tell('a control plane was removed', member);
   await until(
     'another in its place',

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { recordOf } from '../../activities/store/cluster-record.ts';
+import { recordOf } from '../../stored/cluster-record.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { findWaits } from '../../domain/status/waits.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';

@@ -17,7 +17,7 @@ test("a confirmed alert restarts its Machine, and the remediation continues even
   // These rules ignore Slipway's own health checks, so that only alerts start remediations. The checks still confirm each alert.
   const rules = ['MachineStopped', 'Ready=Unknown', 'Ready=False'].map((signal): RemediationRule => ({
     signal,
-    rung: 'ignore',
+    action: 'ignore',
     afterSeconds: 0,
   }));
   const { identity, machines } = await world.create({ ...simulatedDesired(name, 1, 2), remediation: { rules } });
@@ -50,7 +50,7 @@ test("a confirmed alert restarts its Machine, and the remediation continues even
       machine: silent,
       signal: 'alert/KubeNodeNotReady',
       message: 'alert KubeNodeNotReady: Node is not ready.',
-      tried: [{ rung: 'restart' }],
+      tried: [{ action: 'restart' }],
       phase: 'Recovered',
     },
   ]);
@@ -69,7 +69,7 @@ test("a confirmed alert restarts its Machine, and the remediation continues even
   const replaced = await until(name, (state) => repaired(2)(state) && operationEnded(state));
   expect(replaced.remediations?.[1]).toMatchObject({
     machine: broken,
-    tried: [{ rung: 'restart', notHelped: expect.stringContaining('it does not come up') }, { rung: 'reprovision' }],
+    tried: [{ action: 'restart', notHelped: expect.stringContaining('it does not come up') }, { action: 'reprovision' }],
     phase: 'Replaced',
   });
   expect(replaced.machines.map((machine) => machine.name)).not.toContain(broken);

@@ -82,7 +82,7 @@ test('a remediation keeps a machine with data, and a notice names the claims of 
     holder,
     others: [gone = ''],
   } = await createWithData(world, simulatedDesired('mends', 1, 2));
-  const { operationId } = await send('mends', 'remediate', { machine: holder, rung: 'reprovision' });
+  const { operationId } = await send('mends', 'remediate', { machine: holder, action: 'reprovision' });
   const kept = await untilEnded('mends', operationId);
   expect(kept.breakfix).toMatchObject([{ machine: { name: holder }, reason: expect.stringContaining('claim shop/db') }]);
   expect((await world.read(uid)).machines.map(({ name }) => name)).toContain(holder);

@@ -1,3 +1,4 @@
+import { checkDocument } from '../../activities/store/documents.ts';
 import { ApplicationFailure, Context } from '@temporalio/activity';
 import { z } from 'zod';
 import type { createAdoptKubeadmActivities } from '../../activities/entry/adopt-kubeadm-activities.ts';
@@ -278,8 +279,8 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
     ...inventoryActivities(act),
     recordCluster: async ({ state, journal }) => {
       await act('recordCluster');
-      world.recorded.state = state;
-      world.recorded.journal.push(...journal);
+      world.recorded.state = checkDocument('state', state);
+      world.recorded.journal.push(...journal.map((entry) => checkDocument('journalEntry', entry)));
     },
     markClusterDeleted: () => act('markClusterDeleted'),
     markClusterReleased: () => act('markClusterReleased'),

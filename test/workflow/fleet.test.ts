@@ -34,7 +34,7 @@ test('a fleet goes on from the store after its workflow is lost, waits for an ap
   const session = sessionOf(env());
   const admitted = await ask('admitClusters', { manifests: ['early', 'late'].map((name) => simulatedDesired(name, 1, 0)) });
   const members = admitted.map(({ desired, placement }) => ({
-    identity: { ...placement, name: desired.name },
+    identity: { installation: placement.installation, uid: placement.uid, name: desired.name },
     manifest: '',
     change: { desired, hash: '' },
   }));

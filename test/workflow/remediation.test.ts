@@ -13,13 +13,13 @@ const { startSimulation, startWithCluster, send, until, untilEnded } = useCluste
 
 /** Removes all waiting times from the remediation rules. */
 function atOnce(desired: DesiredCluster): DesiredCluster {
-  return { ...desired, remediation: { rules: [{ signal: 'Ready=Unknown', rung: 'restart', afterSeconds: 0 }] } };
+  return { ...desired, remediation: { rules: [{ signal: 'Ready=Unknown', action: 'restart', afterSeconds: 0 }] } };
 }
 
 const ended = ({ remediations = [] }: ClusterState): boolean =>
   remediations.length > 0 && remediations.every(({ endedAt }) => endedAt !== undefined);
 const story = ({ remediations = [] }: ClusterState) =>
-  remediations.map(({ signal, tried, phase }) => [signal, ...tried.map(({ rung }) => rung), phase]);
+  remediations.map(({ signal, tried, phase }) => [signal, ...tried.map(({ action }) => action), phase]);
 const workers = (state: ClusterState) => namesOf(state, 'worker');
 
 test('a failed Machine is restarted, and replaced by the same operation if that does not help', async () => {
@@ -53,7 +53,7 @@ test('an unhealthy Machine that recovers before its removal is kept, whether the
   await using world = await startSimulation(50);
   const created = await world.create({
     ...simulatedDesired(name, 1, 2),
-    remediation: { rules: [{ signal: 'MachineStopped', rung: 'reprovision', afterSeconds: 0 }] },
+    remediation: { rules: [{ signal: 'MachineStopped', action: 'reprovision', afterSeconds: 0 }] },
   });
   const { uid: cluster } = created.identity;
   const [first = '', second = ''] = workers(created);
@@ -139,7 +139,7 @@ test('a breakfix remediation sets a Machine aside for examination, and a command
   expect((await world.read(cluster)).nodes.find((node) => node.name === readonly)).toMatchObject({ unschedulable: false, taints: [] });
 
   const [other = ''] = workers(back).filter((machine) => machine !== readonly);
-  await send(name, 'remediate', { machine: other, rung: 'breakfix', reason: 'it smells of smoke' });
+  await send(name, 'remediate', { machine: other, action: 'breakfix', reason: 'it smells of smoke' });
   await world.lookUntil(name, (state) => state.breakfix?.length === 1 && operationEnded(state));
   await end(other, 'retire');
   await world.lookUntil(name, (state) => state.breakfix === undefined && operationEnded(state));
@@ -153,7 +153,7 @@ test('Slipway restores a deleted network add-on and kubeadm configuration, and t
   const taint = { key: 'example.com/hot', effect: 'NoSchedule' } as const;
   const created = await world.create({
     ...simulatedDesired(name, 1, 1),
-    remediation: { rules: [{ signal: 'Overheated=True', rung: 'ignore', afterSeconds: 0, taint }] },
+    remediation: { rules: [{ signal: 'Overheated=True', action: 'ignore', afterSeconds: 0, taint }] },
   });
   const { uid: cluster } = created.identity;
   const [node = ''] = workers(created);
@@ -194,7 +194,7 @@ test('a worker or control-plane Machine whose join exceeds nodeStartupTimeout is
     await world.hang(cluster, 'waitForNode');
     await send(name, 'scale', { owner, replicas });
     const late = await until(name, ({ remediations = [] }) => remediations.length > 0);
-    expect(late.remediations?.[0]).toMatchObject({ signal: 'NodeStartupTimeout', tried: [{ rung: 'reprovision' }] });
+    expect(late.remediations?.[0]).toMatchObject({ signal: 'NodeStartupTimeout', tried: [{ action: 'reprovision' }] });
     await world.heal(cluster);
     const settled = await until(name, (state) => operationEnded(state) && ended(state));
     // The number of remediations varies, because the second new control plane starts later and may still join before its timeout.
@@ -221,7 +221,7 @@ test('a host that has booted while the restart waited for its Node is not reboot
   const name = 'slow-boot';
   await using world = await startWithCluster(name, 1, 1, { world: createFakeWorld({ host }) });
   const [machine = ''] = namesOf(world.created, 'worker');
-  await send(name, 'remediate', { machine, rung: 'restart' });
+  await send(name, 'remediate', { machine, action: 'restart' });
   await until(name, ({ remediations }) => remediations?.[0]?.phase === 'Recovered');
   expect(boots).toHaveLength(1);
 });

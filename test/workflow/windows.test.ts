@@ -19,7 +19,7 @@ test('a confirmed rollout waits while the cluster is remediated and grows, and g
   const { operationId } = await send(name, 'apply', { ...admitted, onFailure: 'block', ...(order && { plan: order }) });
   await until(name, waitsForWindow);
 
-  await untilEnded(name, (await send(name, 'remediate', { machine: sick, rung: 'reprovision' })).operationId);
+  await untilEnded(name, (await send(name, 'remediate', { machine: sick, action: 'reprovision' })).operationId);
   const grown = await untilEnded(name, (await send(name, 'scale', { owner: poolOf(name), replicas: 3 })).operationId);
   expect(namesOf(grown, 'worker')).toEqual([healthy, expect.any(String), expect.any(String)]);
 

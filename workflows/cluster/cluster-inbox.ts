@@ -2,7 +2,6 @@ import { cancelAll } from '../../domain/commands/cancel.ts';
 import type { Accepted, CommandAccepted } from '../../domain/commands/command.ts';
 import { refusal } from '../contracts/refusal.ts';
 import { decide, type CommandName, type Requests } from '../../domain/commands/commands.ts';
-import { upgradeState } from '../../domain/recovery/upgrade-state.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { ClusterWorkflowInput } from '../contracts/contracts.ts';
 import { ClusterSignals } from './signals.ts';
@@ -20,7 +19,7 @@ export class ClusterInbox {
 
   constructor(input: ClusterWorkflowInput) {
     this.#name = input.name;
-    this.#state = input.state === undefined ? undefined : upgradeState(input.state);
+    this.#state = input.state;
   }
 
   hasState(): boolean {

@@ -240,11 +240,7 @@ async function untilChanged(inbox: ClusterInbox, { seen, rechecks, busyLoop }: U
 
 /** Metric `slipway_remediations`: counts ended remediations by the last action that was tried and by their result. */
 class RemediationCounter {
-  readonly #counter = metricMeter.createCounter(
-    'slipway_remediations',
-    'repairs',
-    'ended remediations of Machines, by action (label rung) and outcome',
-  );
+  readonly #counter = metricMeter.createCounter('slipway_remediations', 'repairs', 'ended remediations of Machines, by action and outcome');
   /** Names of the ended remediations in the state that the metric has already counted. */
   #counted: ReadonlySet<string>;
 
@@ -256,7 +252,7 @@ class RemediationCounter {
   count(state: ClusterState): void {
     const ended = endedRemediations(state);
     for (const remediation of ended.filter((each) => !this.#counted.has(remediationName(each)))) {
-      this.#counter.add(1, { rung: lastAction(remediation), outcome: remediation.phase });
+      this.#counter.add(1, { action: lastAction(remediation), outcome: remediation.phase });
     }
     this.#counted = new Set(ended.map(remediationName));
   }

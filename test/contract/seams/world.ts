@@ -82,7 +82,7 @@ export async function createContractWorld(backend: Backend) {
 
   const cluster = { installation: store.id, name: `seams-${randomBytes(3).toString('hex')}`, uid: randomUUID() };
   const desired = { ...describeCluster(cluster.name, backend.inMemory), ...defined({ endpoint: backend.endpoint }) };
-  const record = { schemaVersion: 1, version: 1, identity: cluster, desired, revision: 1, machines: [], createdAt: Date.now() } as const;
+  const record = { version: 1, identity: cluster, desired, revision: 1, machines: [], createdAt: Date.now() } as const;
   await records.save(record);
   await secrets.ensure(cluster);
   const signal = AbortSignal.timeout(60 * 60_000);

@@ -8,7 +8,7 @@ import { createBackupKey } from '../../../activities/backup/backup-key.ts';
 import { createBackupCopyActivities } from '../../../activities/entry/backup-copy-activities.ts';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
 import type { CommandRunner } from '../../../activities/seams/command-runner.ts';
-import { recordOf } from '../../../activities/store/cluster-record.ts';
+import { recordOf } from '../../../stored/cluster-record.ts';
 import { copiesFolder } from '../../../domain/backup/copy-backup.ts';
 import { running } from '../../unit/domain/recovery/recoveries.ts';
 import { demo, openBackups, run } from './open-backups.ts';

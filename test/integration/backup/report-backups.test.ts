@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { expect, test, vi } from 'vitest';
 import { createBackupKey } from '../../../activities/backup/backup-key.ts';
 import { createBackupReportActivities } from '../../../activities/entry/backup-report-activities.ts';
-import { recordOf } from '../../../activities/store/cluster-record.ts';
+import { recordOf } from '../../../stored/cluster-record.ts';
 import { HOSTS_BACKUP_SCHEDULE as usual } from '../../../api/backup-schedule.ts';
 import { backupRows } from '../../../cli/local/backup-status.ts';
 import { makeBackupId } from '../../../domain/backup/backup-id.ts';

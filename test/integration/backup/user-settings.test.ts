@@ -1,15 +1,14 @@
 import { machine } from '../../unit/domain/support/clusters.ts';
 import { expect, test } from 'vitest';
 import { collectContents } from '../../../activities/backup/collect-contents.ts';
-import { isBackupManifest } from '../../../activities/backup/backup-schemas.ts';
-import type { ClusterRecord } from '../../../activities/store/cluster-record.ts';
+import { backupManifest } from '../../../stored/schemas/backup.ts';
+import type { ClusterRecord } from '../../../stored/cluster-record.ts';
 import { describeSample, sampleParts, sampleSecrets } from './sample-backup.ts';
 
 const { manifest } = describeSample(sampleParts(10));
 
 /** Returns the store's record of the cluster that the sample backup was taken from. */
 const recordWith = (standing: ClusterRecord['standing'], machines: ClusterRecord['machines'] = []): ClusterRecord => ({
-  schemaVersion: 1,
   version: manifest.recordVersion,
   identity: manifest.cluster,
   desired: manifest.desired,
@@ -51,14 +50,14 @@ test("a backup includes user settings such as a pause, but not Slipway's record 
   const { manifest: made } = await collect({ paused, published: { config: 'a', addons: 'b', nodes: 'c' } });
   expect(made.sayings).toEqual({ paused });
   const read: unknown = JSON.parse(JSON.stringify(made));
-  expect(isBackupManifest(read)).toBe(true);
+  expect(backupManifest.safeParse(read).success).toBe(true);
 });
 
 test('a backup of a cluster without pauses or other user decisions has the same format as in older versions', async () => {
   const { manifest: made } = await collect(undefined);
   expect(made).not.toHaveProperty('sayings');
-  expect(isBackupManifest(JSON.parse(JSON.stringify(made)))).toBe(true);
-  expect(isBackupManifest({ ...made, sayings: 'no object' })).toBe(false);
+  expect(backupManifest.safeParse(JSON.parse(JSON.stringify(made))).success).toBe(true);
+  expect(backupManifest.safeParse({ ...made, sayings: 'no object' }).success).toBe(false);
 });
 
 test('a backup taken during an upgrade records the Kubernetes version that wrote its data, not the desired one', async () => {

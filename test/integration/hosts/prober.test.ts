@@ -27,7 +27,7 @@ test('the prober probes only Running Machines that are past their initial delay 
     machine('patched', 'Running', { phaseSince: 0, cordonedForPatch: true }),
     machine('old', 'Running', { phaseSince: 0 }),
   ];
-  const record = { ...runningState(), schemaVersion: 1, version: 1, machines } as const;
+  const record = { ...runningState(), version: 1, machines } as const;
   const settings = { ...DEFAULT_PROBE, initialDelaySeconds: 3600, periodSeconds: 0.01, timeoutSeconds: 60 };
   for (const { name } of machines) {
     await inventory.save({ name, pool: name, address: '127.0.0.1', port: 22, user: 'root', hostKey: '', labels: {} });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { fenceHosts } from '../../../activities/adopt/behind-fence.ts';
 import { createFence } from '../../../activities/adopt/fence.ts';
-import { secretsSchema } from '../../../activities/backup/backup-schemas.ts';
+import { backupSecrets } from '../../../stored/schemas/backup.ts';
 import { collectHosts } from '../../../activities/backup/collect-hosts.ts';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
 import { restartHost } from '../../../activities/hosts/restart-host.ts';
@@ -57,7 +57,7 @@ test('a host that was added again without its node address gets that of the back
   const [{ inventory, host, saved }, { inventory: next }] = await Promise.all([openInstallation(), openInventory()]);
   const named = { nodeAddress: '10.9.0.0/24', facts: { ...storedFacts, nodeAddress: '10.9.0.5' } };
   await Promise.all([inventory.save({ ...host, ...named }), next.save({ ...host, facts: storedFacts }, 'key')]);
-  const { hosts = [] } = secretsSchema.parse({ ...sampleSecrets, hosts: await collectHosts(inventory, cluster) });
+  const { hosts = [] } = backupSecrets.parse({ ...sampleSecrets, hosts: await collectHosts(inventory, cluster) });
   await restoreHosts(next, { ...saved, hosts });
   expect(await next.list()).toMatchObject([{ host: named }]);
 });
@@ -67,7 +67,7 @@ test("a backup brings back the cluster's hosts with their logins and jump hosts,
   const jump = { address: 'gate.invalid', port: 22, user: 'ann', hostKey: 'pinned', privateKey: 'key of the gate' };
   for (const name of ['balancer', 'free']) await inventory.save({ ...host, name, hostKey: name }, `key of ${name}`, jump);
   await inventory.claim('balancer', { cluster });
-  const { hosts = [] } = secretsSchema.parse({ ...sampleSecrets, hosts: await collectHosts(inventory, cluster) });
+  const { hosts = [] } = backupSecrets.parse({ ...sampleSecrets, hosts: await collectHosts(inventory, cluster) });
   await restoreHosts(next, { ...saved, hosts });
   await restoreHosts(next, { ...saved, hosts });
   expect(await collectHosts(next, cluster)).toMatchObject([

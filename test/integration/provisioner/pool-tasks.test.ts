@@ -4,8 +4,6 @@ import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
 import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
 import { admitMachine } from '../../../activities/hosts/admit-machine.ts';
 import { untilCleanedUp } from '../../../activities/hosts/order-hosts.ts';
-import { untilOlderWorkersStop } from '../../../activities/hosts/older-workers.ts';
-import { lead } from '../../../activities/store/lead.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import type { Provisioner } from '../../../api/host-pool.ts';
@@ -32,7 +30,6 @@ async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredClu
   const env = Object.entries({ CLOUD: cloud, PORT: String(port) }).map(([name, value]) => ({ name, value }));
   const world = { isDeleted: false, skippedMs: 0 };
   const record = {
-    schemaVersion: 1,
     version: 1,
     revision: 1,
     identity: cluster,
@@ -197,18 +194,6 @@ test("a provisioner's machine that belongs to no cluster is listed with its age,
   expect(await cloud.run((activities) => activities.removeHost({ name: 'stray' }))).toEqual({ pool: 'cloud' });
   await expect.poll(cloud.view, patient).toMatchObject({ machines: [] });
   expect(await cloud.machines()).toEqual([]);
-});
-
-test('a lease that is no longer renewed is taken over, and a pool waits until the workers of earlier versions have released theirs', async () => {
-  const store = await openFileStore(await temporaryDirectory());
-  const [prefix, { signal }] = ['provisioning/lease/', new AbortController()];
-  await store.put(`${prefix}7`, Buffer.from('last beat'));
-  await lead({ store, signal, leaseMs: 150, prefix }, async () => {
-    await expect(untilOlderWorkersStop(store, AbortSignal.timeout(50))).rejects.toThrow('aborted');
-  });
-  expect(await store.list(prefix)).toEqual([`${prefix}8`]);
-  await untilOlderWorkersStop(store, signal);
-  expect(await store.list(prefix)).toEqual([]);
 });
 
 test("a provisioner creates a cluster's machines, including those for its load balancer, only after it has prepared the API endpoint", async () => {

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { createClusterReleaseActivities } from '../../../activities/entry/release-activities.ts';
-import { secretsSchema } from '../../../activities/backup/backup-schemas.ts';
+import { backupSecrets } from '../../../stored/schemas/backup.ts';
 import { collectPools } from '../../../activities/backup/collect-pools.ts';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
 import { untilCleanedUp } from '../../../activities/hosts/order-hosts.ts';
@@ -99,7 +99,7 @@ async function openCloud() {
     /** Returns what a backup of the cluster holds, read back from JSON. */
     async backUp(cluster = prod): Promise<Backup> {
       const pools = await collectPools({ inventory, installation: 'lost' }, { identity: cluster, desired });
-      return { cluster, machines, pools: secretsSchema.parse(JSON.parse(JSON.stringify({ ...sampleSecrets, pools }))).pools ?? [] };
+      return { cluster, machines, pools: backupSecrets.parse(JSON.parse(JSON.stringify({ ...sampleSecrets, pools }))).pools ?? [] };
     },
   };
 }
@@ -111,7 +111,7 @@ async function openNew() {
   const { inventory, runner, box, folder, run } = await openInventory();
   const [store, stopped, deleted] = [await openFileStore(folder), new AbortController(), new Set<string>()];
   const { signal } = stopped;
-  const record = { schemaVersion: 1, version: 1, revision: 1, identity: prod, desired, machines: [], createdAt: 0 } as const;
+  const record = { version: 1, revision: 1, identity: prod, desired, machines: [], createdAt: 0 } as const;
   const records = { isDeleted: async (uid: string) => deleted.has(uid), load: async () => record };
   let worker: Promise<void> | undefined;
   onTestFinished(async () => {
@@ -332,8 +332,8 @@ test('a backup holds a pool that the cluster names before its first order, and n
   const endpoint = { port: 443, ordered: { pool: 'cloud', replicas: 2 } };
   const pools = await collectPools({ inventory, installation: 'lost' }, { identity: prod, desired: { ...desired, endpoint } });
   expect(pools).toEqual([{ pool: pool(), installation: 'lost', orders: [] }]);
-  expect(secretsSchema.parse(sampleSecrets)).not.toHaveProperty('pools');
-  expect(secretsSchema.safeParse({ ...sampleSecrets, pools: [{ ...pools[0], pool: { ...pool(), name: 'a/b' } }] }).success).toBe(false);
+  expect(backupSecrets.parse(sampleSecrets)).not.toHaveProperty('pools');
+  expect(backupSecrets.safeParse({ ...sampleSecrets, pools: [{ ...pools[0], pool: { ...pool(), name: 'a/b' } }] }).success).toBe(false);
 });
 
 test('an adoption takes only the servers of its Machines, and neither cleans nor deletes the others', async () => {

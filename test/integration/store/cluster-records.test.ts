@@ -4,6 +4,7 @@ import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { createClusterSeeds } from '../../../activities/store/cluster-seeds.ts';
 import { PlainSecretError, RecordConflictError, StoreKeyError, StoreVersionError } from '../../../activities/store/errors.ts';
+import { storedVersion } from '../../../stored/migrate.ts';
 import { openTestStore } from './open-store.ts';
 import { sampleDesired, sampleEntry, sampleMachine, sampleRecord } from './sample-records.ts';
 
@@ -99,7 +100,7 @@ test('looking a cluster up by name finds the existing one, not deleted ones', as
 
 test("listing clusters does not reread unchanged records, and listing clusters with alerts reads no other cluster's record", async () => {
   const { records, store, installation } = await openTestStore();
-  const alerts = [{ machine: 'a', signal: 'alert/Down', id: '1', message: 'down', since: 0 }] as const;
+  const alerts = [{ machine: 'a', signal: 'alert/Down', id: '1', message: 'down', since: 0, heardAt: 0 }] as const;
   await records.save(sampleRecord({ installation, version: 1, uid: 'quiet' }));
   await records.save({ ...sampleRecord({ installation, version: 1, uid: 'alerted' }), standing: { alerts } });
   const get = vi.spyOn(store, 'get');
@@ -176,7 +177,7 @@ test("a deletedAt field in a saved cluster record is ignored unless the store ha
 
 test('the store refuses a cluster record with another schema version', async () => {
   const { records, store, installation } = await openTestStore();
-  const newer = { ...sampleRecord({ installation, version: 1 }), schemaVersion: 2 };
+  const newer = { ...sampleRecord({ installation, version: 1 }), schemaVersion: storedVersion + 1 };
   await store.put('clusters/uid-1/records/000000000001.json', Buffer.from(JSON.stringify(newer)));
   await expect(records.load('uid-1')).rejects.toThrow(StoreVersionError);
 });
@@ -240,13 +241,6 @@ test('a journal entry that two Temporal workers have written at the same time is
   const entries = [sampleEntry('1'), sampleEntry('1', { at: 9 }), sampleEntry('2')];
   for (const entry of entries) await store.appendLine('clusters/uid-1/journal.jsonl', JSON.stringify(entry));
   expect(await records.readJournal('uid-1')).toEqual([sampleEntry('1'), sampleEntry('2')]);
-});
-
-test('unknown fields of later versions are kept in journal entries', async () => {
-  const { records } = await openTestStore();
-  const entry = { ...sampleEntry('1'), more: 'than is known here' };
-  await records.appendJournal('uid-1', entry);
-  expect(await records.readJournal('uid-1')).toEqual([entry]);
 });
 
 test('simultaneous writers lose no journal entry, and add none twice', async () => {

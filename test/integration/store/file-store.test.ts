@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { StoreKeyError, StoreUnavailableError, StoreVersionError } from '../../../activities/store/errors.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { claimStore } from '../../../activities/store/store-identity.ts';
-import { parseJson } from '../../../activities/store/store-json.ts';
+import { storedVersion } from '../../../stored/migrate.ts';
 import { scratchOfTest } from '../../scratch.ts';
 import { nextMessage, runTogether, startProcess } from './processes.ts';
 import { describeStoreContract } from './store-contract.ts';
@@ -61,22 +61,19 @@ test('processes that open a new store at the same time get the same ID', async (
   expect(ids[0]).toBe((await openFileStore(directory)).id);
 });
 
-test('a worker raises the schema version of an older store, and no worker of an older generation starts there again', async () => {
+test('no worker starts on a store that one of a later generation has used', async () => {
   const root = scratchOfTest();
-  const store = await openFileStore(root);
-  await store.put('store.json', Buffer.from(JSON.stringify({ schemaVersion: 1, id: store.id })));
   const claim = async (generation: number) => claimStore(await openFileStore(root), { location: root, generation });
   for (const generation of [9, 28, 28]) await claim(generation);
-  expect(parseJson((await store.get('store.json')) ?? '')).toEqual({ schemaVersion: 2, id: store.id });
   await expect(claim(9)).rejects.toThrow('workflow generation 28; this one has 9');
 });
 
 test('a store of a later schema version is refused, and not changed', async () => {
   const root = scratchOfTest();
   const store = await openFileStore(root);
-  await store.put('store.json', Buffer.from(JSON.stringify({ schemaVersion: 3, id: store.id, more: true })));
+  await store.put('store.json', Buffer.from(JSON.stringify({ schemaVersion: storedVersion + 1, id: store.id, more: true })));
   await expect(openFileStore(root)).rejects.toThrow(StoreVersionError);
-  await expect(openFileStore(root)).rejects.toThrow('schema version 3; this Slipway knows 2');
+  await expect(openFileStore(root)).rejects.toThrow(`schema version ${storedVersion + 1}; this Slipway knows ${storedVersion}`);
 });
 
 test.each(['', 'no json', '{"schemaVersion":1}', '{"schemaVersion":1,"id":"x"}'])(

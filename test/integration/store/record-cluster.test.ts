@@ -7,7 +7,7 @@ import { scratchOfTest } from '../../scratch.ts';
 import { accepted } from '../../unit/domain/support/clusters.ts';
 import { openTestStore } from './open-store.ts';
 import { sampleDesired } from './sample-records.ts';
-import { stateOf } from '../../../activities/store/cluster-record.ts';
+import { stateOf } from '../../../stored/cluster-record.ts';
 import { StaleWorkflowError } from '../../../activities/store/errors.ts';
 import { annotate } from '../../../domain/commands/annotate.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';

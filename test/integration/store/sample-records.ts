@@ -1,7 +1,7 @@
 import type { BootstrapSpec, DesiredCluster } from '../../../api/desired-cluster.ts';
 import type { JournalEntry } from '../../../domain/journal/journal.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
-import type { ClusterRecord } from '../../../activities/store/cluster-record.ts';
+import type { ClusterRecord } from '../../../stored/cluster-record.ts';
 import { desired, firstPool, machine } from '../../unit/domain/support/clusters.ts';
 
 export function sampleDesired(change: { readonly replicas?: number; readonly bootstrap?: Partial<BootstrapSpec> } = {}): DesiredCluster {
@@ -23,7 +23,6 @@ export function sampleRecord(record: {
   readonly desired?: DesiredCluster;
 }): ClusterRecord {
   return {
-    schemaVersion: 1,
     version: record.version,
     identity: { installation: record.installation, name: record.name ?? 'demo', uid: record.uid ?? 'uid-1' },
     desired: record.desired ?? sampleDesired(),

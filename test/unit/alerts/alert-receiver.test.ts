@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { receiveAlerts } from '../../../activities/alerts/alert-receiver.ts';
 import { createAlertTaker } from '../../../activities/alerts/take-alerts.ts';
-import type { ClusterRecord } from '../../../activities/store/cluster-record.ts';
+import type { ClusterRecord } from '../../../stored/cluster-record.ts';
 import { defined } from '../../../api/defined.ts';
 import type { AlertReport, MachineAlert } from '../../../domain/state/alert.ts';
 import { readWorkerConfig } from '../../../workers/config.ts';
@@ -48,8 +48,8 @@ function messageWith(more: Readonly<Record<string, unknown>>, ...alerts: readonl
 
 async function listen(answers: { readonly tell?: () => Promise<'told' | 'absent'>; readonly alerts?: readonly MachineAlert[] } = {}) {
   const { identity, desired, machines } = wholeCluster(1, 3);
-  const standing = defined({ alerts: answers.alerts });
-  const record: ClusterRecord = { schemaVersion: 1, version: 1, revision: 1, createdAt: 0, identity, desired, machines, standing };
+  const standing = defined({ alerts: answers.alerts?.map((alert) => ({ ...alert, heardAt: 0 })) });
+  const record: ClusterRecord = { version: 1, revision: 1, createdAt: 0, identity, desired, machines, standing };
   const [told, logged, failures]: [(readonly [string, AlertReport])[], string[], string[]] = [[], [], []];
   const list = vi.fn<() => Promise<ClusterRecord[]>>(async () => [record]);
   const take = createAlertTaker({

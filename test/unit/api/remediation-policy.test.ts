@@ -25,13 +25,13 @@ describe('RemediationPolicy', () => {
     ['NodeGood=True', 'restart', 'NodeGood=True'],
     ['example.com/GpuLost', 'breakfix', 'example.com/GpuLost=True'],
   ])('a RemediationPolicy reads a rule for the signal %s', ([written, action, signal]) => {
-    expect(withRule({ signal: written, action })).toEqual([{ signal, rung: action, afterSeconds: 0 }]);
+    expect(withRule({ signal: written, action })).toEqual([{ signal, action, afterSeconds: 0 }]);
   });
 
   test('a RemediationPolicy reads the delay and the taint of a rule', () => {
     const taint = { key: 'example.com/disk', effect: 'NoSchedule' };
     expect(withRule({ signal: 'DiskPressure', action: 'breakfix', after: '1m30s', taint: { ...taint, value: '' } })).toEqual([
-      { signal: 'DiskPressure=True', rung: 'breakfix', afterSeconds: 90, taint },
+      { signal: 'DiskPressure=True', action: 'breakfix', afterSeconds: 90, taint },
     ]);
   });
 

@@ -27,8 +27,8 @@ const step: Step = {
   state: 'Done',
   startedAt: 10,
   phases: [
-    { name: 'network', startedAt: 10 },
-    { name: 'certificates and keys', startedAt: 10 },
+    { name: 'load balancer', startedAt: 10 },
+    { name: 'secrets', startedAt: 10 },
   ],
 };
 
@@ -42,8 +42,8 @@ describe('activities in a workflow history', () => {
 
   test('the benchmark assigns each activity to one phase of its step', () => {
     expect(spansOf(step, activitiesOf(events)).map(({ phase, endedAt }) => [phase, endedAt])).toEqual([
-      ['network', 15_500],
-      ['certificates and keys', 12_500],
+      ['load balancer', 15_500],
+      ['secrets', 12_500],
     ]);
   });
 

@@ -48,7 +48,7 @@ test("the worker's log controls no terminal", () => {
 
 test("a Node's text makes no link, image or mention in a chat or the Web UI", () => {
   const markup = '<!channel> @all <https://a.example|b> ![c](https://a.example)';
-  const notice = { kind: 'MachineLost', subject: 'w', since: 0, reasons: [hostile + markup] } as const;
+  const notice = { kind: 'MachineLost', subject: 'w', since: 0, next: [], reasons: [hostile + markup] } as const;
   const { text } = webhookBody({ notice, cluster: { installation: 'i', name: 'demo', uid: 'u' }, namespace: 'default' });
   expect(text).not.toMatch(/<!|@all|<https|\]\(|^Next: rm/m);
   expect(summaryLine(markup)).not.toMatch(/(?<!\\)[<[]/);

@@ -21,7 +21,7 @@ function creating(): Progress {
     steps: {
       [init]: {
         phases: [
-          { name: 'bootstrap data', startedAt: at(4), endedAt: at(5) },
+          { name: 'images', startedAt: at(4), endedAt: at(5) },
           { name: 'kubeadm init', startedAt: at(5) },
         ],
         activities: [{ name: 'runKubeadm', attempt: 1, heartbeat: { phase: 'kubeadm init', lastLine: '[control-plane-check] Checking' } }],

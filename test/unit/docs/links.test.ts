@@ -34,9 +34,12 @@ test.for(pages)('every link in %s has a target', (page) => {
 });
 
 test('every documentation page that the source code refers to exists', () => {
-  const files = globSync('{api,domain,workflows,activities,simulator,workers,cli,client,config,setup,examples,test}/**/*.{ts,mjs,yaml}', {
-    cwd: root,
-  });
+  const files = globSync(
+    '{api,domain,stored,workflows,activities,simulator,workers,cli,client,config,setup,examples,test}/**/*.{ts,mjs,yaml}',
+    {
+      cwd: root,
+    },
+  );
   const named = files.flatMap((file) =>
     [...readFileSync(new URL(file, root), 'utf8').matchAll(/\bdocs\/[\w/-]+\.md\b(#[\w-]+)?/g)].map(([link]) => link),
   );

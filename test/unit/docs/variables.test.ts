@@ -5,7 +5,7 @@ import { variables } from '../../../api/environment.mjs';
 const root = new URL('../../../', import.meta.url);
 
 test('api/environment.mjs lists every environment variable that the source uses', () => {
-  const files = globSync('{api,domain,workflows,activities,simulator,workers,cli,client,config,setup,packaging}/**/*.{ts,mjs}', {
+  const files = globSync('{api,domain,stored,workflows,activities,simulator,workers,cli,client,config,setup,packaging}/**/*.{ts,mjs}', {
     cwd: root,
   });
   expect(files.length).toBeGreaterThan(500);

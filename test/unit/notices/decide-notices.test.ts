@@ -6,9 +6,9 @@ import type { Notice, ToldNotice } from '../../../domain/state/notice.ts';
 import { acceptedCluster, now, step } from '../domain/support/clusters.ts';
 import { blockNewest } from '../domain/support/newest-operation.ts';
 
-const blocked: Notice = { kind: 'Blocked', subject: 'demo-scale-2', since: now, reasons: ['no'] };
+const blocked: Notice = { kind: 'Blocked', subject: 'demo-scale-2', since: now, reasons: ['no'], next: [] };
 const told: ToldNotice = { ...blocked, delivery: 'delivered' };
-const lost: Notice = { kind: 'QuorumLost', subject: 'demo-control-plane', since: now, reasons: ['no majority'] };
+const lost: Notice = { kind: 'QuorumLost', subject: 'demo-control-plane', since: now, reasons: ['no majority'], next: [] };
 
 describe('which notifications are sent to the webhook', () => {
   test.each<readonly [string, readonly ToldNotice[], readonly Notice[], readonly Notice[]]>([

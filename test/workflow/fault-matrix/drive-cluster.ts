@@ -168,10 +168,10 @@ export function driveCluster(life: Life): {
       const machine = candidates.find((name) => name === leader) ?? candidates[0] ?? '';
       await operation(size, () => ifThere(machine, () => command('replace', { machine })));
     },
-    remediate: async (rung) => {
+    remediate: async (action) => {
       const { state } = await look();
       const machine = state.machines.find(({ role }) => role === 'worker')?.name ?? '';
-      await operation(size, () => ifThere(machine, () => command('remediate', { machine, rung })));
+      await operation(size, () => ifThere(machine, () => command('remediate', { machine, action })));
     },
     patch: async () => {
       const machines = namesOf((await look()).state, 'worker');

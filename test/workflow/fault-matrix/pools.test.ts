@@ -31,7 +31,6 @@ async function order(name: string, before: Readonly<Record<string, string>> = {}
   for (const [file, text] of Object.entries(before)) await writeFile(`${cloud}/${file}`, text);
   const cluster = { name, uid: name, installation: store.id };
   await records.save({
-    schemaVersion: 1,
     version: 1,
     revision: 1,
     identity: cluster,

@@ -17,7 +17,7 @@ export type DrivenCluster = {
   /** Replaces a Machine. For a control plane, this is the one whose etcd member leads. */
   readonly deleteMachine: (role: MachineRole) => Promise<void>;
   /** Causes a remediation of a worker Machine: "restart" restarts it, and "breakfix" replaces it but keeps it for examination. */
-  readonly remediate: (rung: 'restart' | 'breakfix') => Promise<void>;
+  readonly remediate: (action: 'restart' | 'breakfix') => Promise<void>;
   /** Installs operating system updates on a worker's host. */
   readonly patch: () => Promise<void>;
   /** Renews the control plane's certificates, then defragments etcd. */

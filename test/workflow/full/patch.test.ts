@@ -30,7 +30,7 @@ test('cancelling an OS patch during the drain uncordons the Node, and a patch co
   await expect.poll(updates).toContain('installed');
   await world.power(uid, first, false);
   const away = await world.lookUntil(name, ({ remediations }) => remediations !== undefined);
-  expect(away.remediations).toMatchObject([{ machine: first, tried: [{ rung: 'restart' }] }]);
+  expect(away.remediations).toMatchObject([{ machine: first, tried: [{ action: 'restart' }] }]);
 
   await world.heal(uid);
   await send(name, 'replace', { machine: first });
@@ -60,25 +60,26 @@ const hasSchedule = (name: string) =>
       () => false,
     );
 
-test('Temporal has the patch schedule that the cluster has stored, also one of an older Slipway, whose missed run is made up for', async () => {
+test('Temporal has the patch schedule that the cluster has stored, and a run that comes a day late is skipped', async () => {
   await using world = await startSimulation();
   const name = 'sim-patch-times';
   const created = await world.create(simulatedDesired(name, 1, 0));
-  await handleOf(name).terminate('an older Slipway has stopped');
+  await handleOf(name).terminate('its state gets a schedule');
   const missed = new Date(Date.now() - 10 * 60_000);
   const cron = `${missed.getUTCMinutes()} ${missed.getUTCHours()} * * *`;
-  const patchSchedule = { cron, actor: 'ada', nextAt: missed.setUTCSeconds(0, 0) };
+  const [patchSchedule, missedAt] = [{ cron, actor: 'ada' }, missed.setUTCSeconds(0, 0)];
   await env().client.workflow.start(workflowTypes.cluster, {
     workflowId: clusterWorkflowId(name),
     taskQueue: controlTaskQueue,
     args: [{ name, state: { ...created, version: created.version + 1, patchSchedule } }],
   });
+  await expect.poll(() => ask('showPatchSchedule', { cluster: name }).then((shown) => shown?.next[0])).toBe(missedAt + 24 * 3_600_000);
+  await scheduleOf(name).backfill({ start: new Date(missedAt - 1000), end: new Date(missedAt) });
   const { operations } = await until(name, (state) => state.operations[1]?.phase === 'Succeeded');
   expect(operations[1]).toMatchObject({ verb: 'patch', actor: 'slipway', reason: `ada scheduled it: ${cron} (UTC)` });
-  expect((await ask('showPatchSchedule', { cluster: name }))?.next[0]).toBe(patchSchedule.nextAt + 24 * 3_600_000);
 
   // A run that Temporal starts a day after its time reaches the cluster, which skips it.
-  const dayBefore = patchSchedule.nextAt - 24 * 3_600_000;
+  const dayBefore = missedAt - 24 * 3_600_000;
   await scheduleOf(name).backfill({ start: new Date(dayBefore - 1000), end: new Date(dayBefore) });
   const runs = async () => (await scheduleOf(name).describe()).info.recentActions;
   await expect.poll(runs).toHaveLength(2);

@@ -17,7 +17,7 @@ const signals = ({ health }: ClusterState) => (health?.nodes ?? []).map(({ machi
 test('no Machine is remediated while all probes fail; a probe that then fails alone restarts its Machine until it passes', async () => {
   const name = 'probed';
   await using world = await startSimulation(50);
-  const remediation = { rules: [{ signal: PROBE_FAILED, rung: 'restart', afterSeconds: 0 }] } as const;
+  const remediation = { rules: [{ signal: PROBE_FAILED, action: 'restart', afterSeconds: 0 }] } as const;
   const created = await world.create({ ...simulatedDesired(name, 1, 1), remediation });
   const [[controlPlane = ''], [worker = '']] = [namesOf(created, 'control-plane'), namesOf(created, 'worker')];
   const failing = new Set([controlPlane, worker]);
@@ -49,6 +49,6 @@ test('no Machine is remediated while all probes fail; a probe that then fails al
 
   failing.delete(worker);
   const cured = await until(name, ({ remediations = [] }) => remediations[0]?.endedAt !== undefined);
-  expect(cured.remediations).toMatchObject([{ phase: 'Recovered', tried: [{ rung: 'restart' }] }]);
+  expect(cured.remediations).toMatchObject([{ phase: 'Recovered', tried: [{ action: 'restart' }] }]);
   await world.lookUntil(name, ({ health }) => health === undefined);
 });

@@ -27,7 +27,7 @@ test.each([
     await applyObjects(world, uid, pod, ...localVolume('db', machine));
     const backUp = () => ask(workflowTypes.backup, { cluster, origin: 'manual', actor: 'tester' });
     if (taken === 'before') await backUp();
-    const before = await untilEnded(cluster, (await send(cluster, 'remediate', { machine, rung: 'breakfix' })).operationId);
+    const before = await untilEnded(cluster, (await send(cluster, 'remediate', { machine, action: 'breakfix' })).operationId);
     if (taken === 'during') await backUp();
 
     const backup = await ask('checkBackup', { cluster, uid });

@@ -121,7 +121,7 @@ test('an upgrade succeeds while a control plane of the old version is in breakfi
   await using world = await startSimulation(100);
   const before = ofVersion(simulatedDesired(name, 1, 0), 'v1.33.13');
   const machine = (await world.create(before)).machines[0]?.name ?? '';
-  await send(name, 'remediate', { machine, rung: 'breakfix' });
+  await send(name, 'remediate', { machine, action: 'breakfix' });
   await untilEnded(name);
   const wanted = ofVersion(before, 'v1.34.4');
   await applyAgreed(env(), wanted, await planOf(env(), wanted));

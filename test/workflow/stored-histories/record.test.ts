@@ -94,7 +94,7 @@ async function configure(world: SimulatedWorld, name: string): Promise<void> {
 async function repair(world: SimulatedWorld, name: string): Promise<void> {
   const state = await succeed(name, world.apply(simulatedDesired(name, 1, 2)));
   const [machine = ''] = namesOf(state, 'worker');
-  await succeed(name, send(name, 'remediate', { machine, rung: 'restart' }));
+  await succeed(name, send(name, 'remediate', { machine, action: 'restart' }));
   await succeed(name, send(name, 'patch', { machines: [machine] }));
   await succeed(name, send(name, 'renewCertificates', {}));
   await succeed(name, send(name, 'defragmentEtcd', {}));

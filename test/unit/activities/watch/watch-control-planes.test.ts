@@ -25,7 +25,7 @@ function createWatchedCluster({ answerMs = 0 } = {}) {
         state = recordHealth(state, report, 0);
         return Promise.resolve();
       },
-      records: { load: () => Promise.resolve({ ...state, schemaVersion: 1, version: 1 }) },
+      records: { load: () => Promise.resolve({ ...state, version: 1 }) },
       look: () =>
         Promise.resolve({
           infrastructure: {

@@ -66,7 +66,6 @@ export function sampleStep(facts: Partial<Step> & Pick<Step, 'id' | 'kind'>): St
 
 export function sampleState(facts: Partial<ClusterState> = {}): ClusterState {
   return {
-    schemaVersion: 1,
     identity: { installation: 'inst-1', name: 'demo', uid: 'uid-demo' },
     host: 'local',
     createdAt: start,
@@ -107,8 +106,8 @@ export function creatingState(): ClusterState {
         startedAt: at(0.1),
         endedAt: at(1.3),
         phases: [
-          { name: 'certificates and keys', startedAt: at(0.1), endedAt: at(1.2) },
-          { name: 'network', startedAt: at(0.1), endedAt: at(0.4) },
+          { name: 'secrets', startedAt: at(0.1), endedAt: at(1.2) },
+          { name: 'load balancer', startedAt: at(0.1), endedAt: at(0.4) },
         ],
       }),
       sampleStep({

@@ -101,7 +101,7 @@ test('if an abort keeps a Machine, an earlier request to skip its drain is forgo
 const inBreakfix = (state: ClusterState) => finish(state).breakfix?.map((ticket) => ticket.machine.name);
 
 describe('a Machine whose removal continues after an abort still goes to breakfix', () => {
-  const asked = accepted(remediate(atRest, { machine: 'w-1', rung: 'breakfix', actor: 'ada@laptop' }, now + 10));
+  const asked = accepted(remediate(atRest, { machine: 'w-1', action: 'breakfix', actor: 'ada@laptop' }, now + 10));
   const removal = startStep(asked, 'RemoveMachine', 'w-1', now + 20);
 
   test('if the removal is running', () => {

@@ -40,7 +40,7 @@ const replacing: Readonly<Record<string, Decide>> = {
   'an undo to another version': (state) => undo(state, { target: { revision: 1, desired: patched(state) }, actor }, now),
   'a rollout restart of the control plane': (state) => restart(state, { owner: controlPlaneOwner, actor }, now),
   'the replacement of that Machine': (state) => replace(state, { machine: 'cp-1', actor }, now),
-  'a remediation that reprovisions that Machine': (state) => remediate(state, { machine: 'cp-1', rung: 'reprovision', actor }, now),
+  'a remediation that reprovisions that Machine': (state) => remediate(state, { machine: 'cp-1', action: 'reprovision', actor }, now),
 };
 
 describe('a cluster whose API endpoint is the address of its only control-plane Machine', () => {
@@ -65,7 +65,7 @@ describe('a cluster whose API endpoint is the address of its only control-plane 
   });
 
   test.each<readonly [string, Decide]>([
-    ['a reboot of that Machine', (state) => remediate(state, { machine: 'cp-1', rung: 'restart', actor }, now)],
+    ['a reboot of that Machine', (state) => remediate(state, { machine: 'cp-1', action: 'restart', actor }, now)],
     ['the replacement of a worker', (state) => replace(state, { machine: 'w-1', actor }, now)],
     ['a new pool of workers', (state) => applying(state, fromPool(state, 'rack-b'))],
     ['more workers', (state) => scale(state, { owner: poolOwner, replicas: 3, actor }, now)],

@@ -10,7 +10,7 @@ const request = { machine: 'w-1', actor };
 
 test.each<[string, ClusterState, Partial<RemediateRequest>, object]>([
   ['restarts a healthy Machine', atRest, {}, { answer: { result: 'started' }, reasons: ['restart of Machine w-1'] }],
-  ['begins with the action that is given', atRest, { rung: 'reprovision' }, { reasons: ['reprovision of Machine w-1'] }],
+  ['begins with the action that is given', atRest, { action: 'reprovision' }, { reasons: ['reprovision of Machine w-1'] }],
   ['follows a remediation that is running', accepted(remediate(atRest, request, now)), {}, { answer: { result: 'attached' } }],
   ['is refused for an unknown Machine', atRest, { machine: 'w-9' }, { refusal: 'NotFound' }],
   ['is refused for a Machine that is being removed', withMachine(atRest, 'w-1', { phase: 'Deleting' }), {}, { refusal: 'Conflict' }],

@@ -268,7 +268,7 @@ describe('planning the next steps of a cluster', () => {
     const blocked = blockNewest(replaced(wholeCluster(3, 5), 'w-1'), evidence);
     const silent = [{ machine: 'w-2', signal: 'Ready=Unknown' as const, message: 'Node w-2 is silent', since: now }];
     const restarting = accepted(
-      remediate({ ...blocked, health: { lost: [], nodes: silent } }, { machine: 'w-2', rung: 'restart', actor: 'ada@laptop' }, now),
+      remediate({ ...blocked, health: { lost: [], nodes: silent } }, { machine: 'w-2', action: 'restart', actor: 'ada@laptop' }, now),
     );
     const { id = '' } = restarting.operations.at(-1) ?? {};
     expect(planSteps(restarting).operations.get(id)?.start).toContainEqual(

@@ -40,8 +40,8 @@ describe("a new cluster made from another cluster's backup", () => {
     expect(currentOperation(state)).toMatchObject({ id: 'new-recover-1', verb: 'recover', phase: 'Running', changes: ['told'] });
   });
 
-  test('a new cluster from a backup keeps the OS patch schedule, but not the run that an older version had planned', () => {
-    const patchSchedule = { cron: '0 * * * *', actor: 'ada@laptop', nextAt: 0 };
+  test('a new cluster from a backup keeps the OS patch schedule', () => {
+    const patchSchedule = { cron: '0 * * * *', actor: 'ada@laptop' };
     const changeRequest = { actor: 'ada@laptop', changes: [], now: Date.UTC(2026, 0, 1, 10, 30) };
     const state = recoveredCluster({ placement, restorable: backup(), from, patchSchedule, changeRequest });
     expect(state.patchSchedule).toEqual({ cron: '0 * * * *', actor: 'ada@laptop' });

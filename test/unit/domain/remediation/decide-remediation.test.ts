@@ -38,7 +38,7 @@ const withPhases = (phases: Readonly<Record<string, MachinePhase>>): ClusterStat
 
 const atRest = wholeCluster(3, 5);
 const helped = restarted('w-1', now - 50 * minute, now - 49 * minute);
-const failed = remediation('w-1', [{ rung: 'restart', at: now, endedAt: now + second, notHelped: 'its kubelet does not start' }]);
+const failed = remediation('w-1', [{ action: 'restart', at: now, endedAt: now + second, notHelped: 'its kubelet does not start' }]);
 const quorumLost = { message: 'etcd has lost its majority', since: now };
 const skipRemediation = { 'cluster.x-k8s.io/skip-remediation': '' };
 
@@ -116,7 +116,7 @@ describe('deciding on the remediation of a Machine', () => {
     ['if it was switched off again', {}, stopped('w-1')],
   ])('an SSH host has five minutes to boot before it is replaced, %s', (_when, result, health) => {
     const machines = atRest.machines.map((machine) => ({ ...machine, infrastructure: { extraMounts: [], ssh: {} } }));
-    const remediations = [remediation('w-1', [{ rung: 'restart', at: now, endedAt: now, ...result }])];
+    const remediations = [remediation('w-1', [{ action: 'restart', at: now, endedAt: now, ...result }])];
     const state = { ...atRest, machines, health, remediations };
     expect(decide(state, 'w-1', now + 2 * minute)).toMatchObject({ action: 'wait', until: now + 5 * minute });
     expect(decide(state, 'w-1', now + 5 * minute)).toMatchObject({ action: 'reprovision' });
@@ -286,7 +286,7 @@ describe('a Machine that cannot be started again', () => {
 
 test('running control planes are repaired one at a time', () => {
   const health = tells('Ready=Unknown', 'cp-1', 'cp-2');
-  const underWay = remediation('cp-1', [{ rung: 'restart', at: now }], { owner: controlPlaneOwner });
+  const underWay = remediation('cp-1', [{ action: 'restart', at: now }], { owner: controlPlaneOwner });
   expect(decide({ ...atRest, health, remediations: [underWay] }, 'cp-2')).toMatchObject({
     action: 'wait',
     reasons: [expect.stringContaining('one at a time')],
@@ -294,7 +294,7 @@ test('running control planes are repaired one at a time', () => {
 });
 
 describe('with two unhealthy control planes, the second', () => {
-  const first = remediation('cp-1', [{ rung: 'reprovision', at: now }], { owner: controlPlaneOwner });
+  const first = remediation('cp-1', [{ action: 'reprovision', at: now }], { owner: controlPlaneOwner });
   const notHelped = { ...failed, machine: 'cp-2', owner: controlPlaneOwner };
   const others = without(atRest, 'cp-1').machines;
   const newcomer = { ...machineNamed('cp-4'), phase: 'Bootstrapping' as const };
@@ -326,7 +326,7 @@ describe('with two unhealthy control planes, the second', () => {
 
 describe('a repair whose restart has not helped', () => {
   const notAskedFor = tells('Ready=False', 'w-1');
-  const eager = { remediation: { rules: [{ signal: 'Ready=False', rung: 'ignore' as const, afterSeconds: 0 }] } };
+  const eager = { remediation: { rules: [{ signal: 'Ready=False', action: 'ignore' as const, afterSeconds: 0 }] } };
 
   test.each<readonly [string, ControlPlaneHealth | undefined, string | undefined]>([
     ['ends as Recovered once the Node is Ready', undefined, 'Recovered'],
@@ -355,7 +355,7 @@ describe('a repair that replaces a Machine', () => {
   });
 
   test('a repair stays open while its new Machine is itself replaced, and ends when the last new Machine runs', () => {
-    const remediations = [...(gone.remediations ?? []), remediation('w-6', [{ rung: 'reprovision', at: now + 10 * minute }])];
+    const remediations = [...(gone.remediations ?? []), remediation('w-6', [{ action: 'reprovision', at: now + 10 * minute }])];
     const phases = (phase: MachinePhase) =>
       beginRemediations(
         { ...gone, remediations, machines: [...gone.machines, machineNamed('w-7', phase, { phaseSince: now + 11 * minute })] },

@@ -111,7 +111,7 @@ test('failed probes count towards the limit of unhealthy Machines', () => {
 });
 
 test('a restart need not cure a probe that the RemediationPolicy ignores', () => {
-  const desired = { ...cluster.desired, remediation: { rules: [{ signal: PROBE_FAILED, rung: 'ignore', afterSeconds: 0 }] } } as const;
+  const desired = { ...cluster.desired, remediation: { rules: [{ signal: PROBE_FAILED, action: 'ignore', afterSeconds: 0 }] } } as const;
   expect(probesToCure(after(failing, { ...cluster, desired }), 'w-1')).toEqual([]);
 });
 

@@ -1,21 +1,19 @@
 import { describe, expect, test } from 'vitest';
-import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
+import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Owner } from '../../../../domain/state/owner.ts';
 import { recordHoldUps } from '../../../../domain/plan/hold-ups.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { pauseRollout } from '../../../../domain/commands/pause-rollout.ts';
 import { orderOf } from '../../../../domain/plan/agreed-plan.ts';
-import type { RolloutPause } from '../../../../domain/state/rollout-control.ts';
 import { rolloutConditions } from '../../../../domain/status/rollout-conditions.ts';
 import { rolloutStatus } from '../../../../domain/status/rollout-status.ts';
-import { upgradeStanding, upgradeState } from '../../../../domain/recovery/upgrade-state.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted, now } from '../support/clusters.ts';
 import { happen } from './support/happenings.ts';
 import { want, image, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
 import { worldOf } from './support/world.ts';
-import { newestOperation, projectNewest } from '../support/newest-operation.ts';
+import { projectNewest } from '../support/newest-operation.ts';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { rolloutPaused } from '../support/commands.ts';
 
@@ -33,8 +31,6 @@ function rolling(): ClusterState {
   return happen(worldOf(desired), want('', images)).state;
 }
 
-/** Copies a value through JSON and gives it the type of the first argument, to simulate state that an older release has stored. */
-const asStored = <Value>(_now: Value, value: unknown): Value => JSON.parse(JSON.stringify(value));
 const waitsOf = (state: ClusterState): readonly string[] =>
   planSteps(state, healthyFacts(state.machines)).waiting.map(({ role, reasons }) => `${role}: ${reasons.join()}`);
 
@@ -74,44 +70,4 @@ describe('a control plane and a pool with the same name', () => {
     );
     expect(conditions).toEqual([['RollingOut HeldUp'], ['RollingOut RolloutPaused', 'RolloutPaused Paused']]);
   });
-});
-
-describe('state that an earlier release stored with names of control planes and pools, but without their roles', () => {
-  const state = rolling();
-  const stored: Omit<RolloutPause, 'role'> = { owner: name, actor: 'ada@laptop', at: now };
-
-  test('a pause that an earlier release stored by name alone applies to both the control plane and the pool with that name', () => {
-    const rollouts = asStored<NonNullable<ClusterState['rollouts']>>({}, { paused: [stored, { ...stored, owner: 'gone' }] });
-    const upgraded = upgradeState({ ...state, rollouts });
-    expect(upgraded.rollouts?.paused).toEqual([
-      { ...stored, role: 'control-plane' },
-      { ...stored, role: 'worker' },
-    ]);
-    expect(upgradeStanding({ rollouts }, state.desired).rollouts).toEqual(upgraded.rollouts);
-    expect(upgradeState(upgraded)).toBe(upgraded);
-  });
-
-  test('a confirmed plan that an earlier release has stored is converted to the current format', () => {
-    const { desired } = happen(worldOf(wanted(1, [{ replicas: 1 }])), { kind: 'want', what: '', desired: withPools(image('b')) }).state;
-    const order = orderOf(desired, [
-      { kind: 'UploadConfig', reasons: [], round: 1 },
-      { kind: 'RemoveMachine', machine: 'w-1', owner: 'demo-md-0', role: 'worker', from: 'v1.33.13/a', reasons: [], round: 2 },
-    ]);
-    const lanes = { 'demo-control-plane': ['UploadConfig'], 'demo-md-0': ['RemoveMachine v1.33.13/a → none'] };
-    const old = { ...state, desired, operations: [{ ...newestOperation(state), plan: asStored(order, { hash: 'of before', lanes }) }] };
-    expect(currentOperation(upgradeState(old))?.plan).toEqual(order);
-  });
-
-  test('loading a cluster state that is already in the current format does not change it', () => {
-    expect(upgradeState(state)).toBe(state);
-  });
-});
-
-test('the field `troubles` in a cluster state of an earlier release is read as `failures`', () => {
-  const state = rolling();
-  const failures = [
-    { chore: 'plan', since: now, evidence: { at: 'plan', error: 'RecordConflictError', message: 'two writers', attempts: 1 } },
-  ] as const;
-  const stored = { ...state, troubles: failures };
-  expect(upgradeState(stored)).toEqual({ ...state, failures });
 });

@@ -272,14 +272,14 @@ describe('during an upgrade in place of a control plane, remediation', () => {
     ['is allowed for a Machine whose upgrade has stopped halfway if a user requests it', halfway, 0, true, 'is not held'],
   ])("during a control plane's in-place upgrade, remediation %s", (_what, state, index, asked, reason) => {
     const holds = state.machines.map((machine) =>
-      findRemediationWait(state, { machine, signal: 'NodeNotReady', rung: 'restart', asked }, later),
+      findRemediationWait(state, { machine, signal: 'NodeNotReady', action: 'restart', asked }, later),
     );
     expect(holds[index]?.reasons.join() ?? 'is not held').toContain(reason);
   });
 
   test('starts the Machine that is being upgraded if it has lost power', () => {
     const holds = marked(running).map((machine) =>
-      findRemediationWait(running, { machine, signal: 'MachineStopped', rung: 'restart', asked: false }, later),
+      findRemediationWait(running, { machine, signal: 'MachineStopped', action: 'restart', asked: false }, later),
     );
     expect(holds).toEqual([undefined]);
   });

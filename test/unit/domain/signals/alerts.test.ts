@@ -41,7 +41,7 @@ describe('alerts from Alertmanager', () => {
 
   test("an alert that Slipway's own check does not confirm is recorded, but repairs nothing", () => {
     const ready = hear(atRest, { firing: [alert('alert/KubeNodeNotReady', 'w-1')] });
-    const rules = [{ signal: 'alert/KubeNodeNotReady', rung: 'reprovision', afterSeconds: 0 }] as const;
+    const rules = [{ signal: 'alert/KubeNodeNotReady', action: 'reprovision', afterSeconds: 0 }] as const;
     const eager = { ...ready, desired: { ...ready.desired, remediation: { rules } } };
     expect([decide(ready, 'w-1', now).action, decide(eager, 'w-1', now).action]).toEqual(['none', 'none']);
     expect(remediationConditions(ready, machine('w-1', 'Running'), now)).toMatchObject([
@@ -66,7 +66,6 @@ describe('alerts from Alertmanager', () => {
     expect(nextRemediation(repeated, now + 12 * hour)).toBe(now + 25 * hour);
     expect(beginRemediations(repeated, now + 25 * hour - 1)).toBe(repeated);
     expect(beginRemediations(repeated, now + 25 * hour)).not.toHaveProperty('alerts');
-    expect(beginRemediations({ ...atRest, alerts: firing }, now + 99 * hour).alerts).toMatchObject([{ heardAt: now + 99 * hour }]);
   });
 
   test('a cluster ignores alerts for another cluster with the same name and for Machines that are gone', () => {

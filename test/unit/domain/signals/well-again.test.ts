@@ -22,7 +22,7 @@ const known = <T>(value: T) => ({ known: true, value, at: later }) as const;
 
 function replacing(signal = 'Ready=Unknown', name = 'w-1'): ClusterState {
   const state = wholeCluster(3, 3);
-  const desired = { ...state.desired, remediation: { rules: [{ signal, rung: 'reprovision', afterSeconds: 0 } as const] } };
+  const desired = { ...state.desired, remediation: { rules: [{ signal, action: 'reprovision', afterSeconds: 0 } as const] } };
   return beginRemediations({ ...state, desired, health: tells(signal, name) }, decidedAt);
 }
 

@@ -17,12 +17,12 @@ test.for([
   ['a reprovision', {}, 'reinstall'],
   ['a reprovision whose data is given up', { data: { givenUp: ['shop/db'] } }, undefined],
   ['a reprovision whose data is kept', { data: { kept: ['shop/db'] } }, undefined],
-  ['a breakfix', { rung: 'breakfix' }, undefined],
+  ['a breakfix', { action: 'breakfix' }, undefined],
   ['a reprovision soon after a reinstall', { ago: minute }, 'quarantine'],
   ["a person's reprovision soon after a reinstall", { ago: minute, asked: true }, 'reinstall'],
 ] as const)('the fate of the host in %s', ([, given, fate]) => {
-  const { rung, ago, asked, ...step } = { rung: 'reprovision' as const, ago: 2 * day, asked: false, ...given };
-  const own = { ...remediation('w-1', [{ rung, at: now }]), phase: 'Replacing' as const, ...(asked && { asked: true as const }) };
+  const { action, ago, asked, ...step } = { action: 'reprovision' as const, ago: 2 * day, asked: false, ...given };
+  const own = { ...remediation('w-1', [{ action, at: now }]), phase: 'Replacing' as const, ...(asked && { asked: true as const }) };
   const state = { ...onHost(now - ago), remediations: [own] };
   expect(decideHostFate(state, { kind: 'RemoveMachine', machine: 'w-1', reasons: [], ...step }, now)).toBe(fate);
 });

@@ -53,12 +53,12 @@ export function remediation(machine: string, tried: Remediation['tried'], facts:
 
 /** Returns the record of a finished remediation in which the Machine recovered after a restart. */
 export function restarted(machine: string, at: number, endedAt: number): Remediation {
-  return remediation(machine, [{ rung: 'restart', at, endedAt }], { endedAt, phase: 'Recovered' });
+  return remediation(machine, [{ action: 'restart', at, endedAt }], { endedAt, phase: 'Recovered' });
 }
 
 /** Returns a cluster in which remediation has replaced a Machine `attempt` times in a row, and the newest replacement is gone too. */
 export function afterReplacements(state: ClusterState, attempt: number): ClusterState {
-  const tried = [{ rung: 'reprovision', at: now - 10 * minute, endedAt: now - 9 * minute }] as const;
+  const tried = [{ action: 'reprovision', at: now - 10 * minute, endedAt: now - 9 * minute }] as const;
   return {
     ...state,
     health: absent('w-1'),

@@ -1,18 +1,15 @@
-import { z } from 'zod';
-import { defined } from '../../api/defined.ts';
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
-import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import type { Machine } from '../../domain/state/machine.ts';
-import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { standingOf, type Standing } from '../../domain/state/standing.ts';
-import { parseJson } from './store-json.ts';
+import { defined } from '../api/defined.ts';
+import type { DesiredCluster } from '../api/desired-cluster.ts';
+import type { ClusterAllocation } from '../domain/network/cluster-network.ts';
+import type { ClusterIdentity } from '../domain/state/identity.ts';
+import type { Machine } from '../domain/state/machine.ts';
+import type { ClusterState } from '../domain/state/cluster-state.ts';
+import { standingOf, type Standing } from '../domain/state/standing.ts';
 
-type OwnField = 'schemaVersion' | 'version' | 'identity' | 'desired' | 'revision' | 'allocation' | 'machines' | 'createdAt';
+type OwnField = 'version' | 'identity' | 'desired' | 'revision' | 'allocation' | 'machines' | 'createdAt';
 
 /** A cluster as the store records it. Contains enough to manage the cluster again after Temporal's database was lost. */
 export type ClusterRecord = {
-  readonly schemaVersion: 1;
   /** Incremented by the cluster workflow with every change of the record. An older version never replaces a newer one. */
   readonly version: number;
   readonly identity: ClusterIdentity;
@@ -24,7 +21,7 @@ export type ClusterRecord = {
   readonly machines: readonly Machine[];
   /** Cluster state that is not in the manifest, such as pauses and settings made with CLI commands. Undefined if there is none. */
   readonly standing?: Standing;
-  /** The rest of the cluster's state, such as operations and steps. Undefined in records of Slipway 0.3.0 and older, and of backups. */
+  /** The rest of the cluster's state, such as operations and steps. Undefined in a partial record, such as a backup's, whose state is rebuilt. */
   readonly work?: Omit<ClusterState, OwnField | keyof Standing>;
   /** True while the record is a backup's copy that no cluster workflow has saved again. It may be far behind the cluster. */
   readonly fromBackup?: true;
@@ -36,40 +33,27 @@ export type ClusterRecord = {
   readonly isReleased?: true;
 };
 
+/** An accepted specification of a cluster, with its author and reason. `slipway rollout undo` can return to it. */
+export type ClusterRevision = {
+  readonly revision: number;
+  readonly desired: DesiredCluster;
+  readonly actor: string;
+  readonly reason: string;
+  /** When the revision was accepted, in epoch milliseconds of workflow time. */
+  readonly at: number;
+};
+
 export function recordOf(state: ClusterState): ClusterRecord {
-  const { schemaVersion, version, identity, desired, revision, allocation, machines, createdAt, ...rest } = state;
+  const { version, identity, desired, revision, allocation, machines, createdAt, ...rest } = state;
   const standing = standingOf(state);
   const work = { ...rest };
   for (const key of Object.keys(standing)) Reflect.deleteProperty(work, key);
   const optional = defined({ allocation, standing: Object.keys(standing).length === 0 ? undefined : standing });
-  return { schemaVersion, version, identity, desired, revision, machines, createdAt, ...optional, work };
+  return { version, identity, desired, revision, machines, createdAt, ...optional, work };
 }
 
 /** Returns the state that a record was made of. Undefined if the record has only a part of it. */
 export function stateOf(record: ClusterRecord): ClusterState | undefined {
   const { work, standing, fromBackup: _fromBackup, deletedAt: _deletedAt, isReleased: _isReleased, ...rest } = record;
   return work && { ...rest, ...standing, ...work };
-}
-
-const SCHEMA_VERSION = 1;
-
-/** Checks only the outer fields of a cluster's record. The rest was checked when the manifest was accepted. */
-const envelopeSchema = z.looseObject({
-  schemaVersion: z.literal(SCHEMA_VERSION),
-  version: z.int().nonnegative(),
-  revision: z.int().nonnegative(),
-  identity: z.object({ installation: z.string(), name: z.string(), uid: z.string() }),
-  desired: z.looseObject({ name: z.string() }),
-  machines: z.array(z.looseObject({ name: z.string(), uid: z.string() })),
-  createdAt: z.number(),
-});
-
-/** Returns undefined if the bytes are no record of this schema version. */
-export function decodeRecord(bytes: Uint8Array): ClusterRecord | undefined {
-  const value = parseJson(bytes);
-  return isClusterRecord(value) ? value : undefined;
-}
-
-function isClusterRecord(value: unknown): value is ClusterRecord {
-  return envelopeSchema.safeParse(value).success;
 }
