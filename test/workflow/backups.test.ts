@@ -138,7 +138,10 @@ test('a recovery gets a backup of a survivor only without a majority, a schedule
   expect(await ask('checkBackup', { cluster: 'last' })).toMatchObject({ id: backup?.id });
   expect(await ask('observeBackups', { cluster: 'last', uid: identity.uid })).toMatchObject({ newest: { id: backup?.id } });
   await world.power(identity.uid, name, false);
-  expect(await ask('backupForRecovery', { ...request, of: 'present' })).toEqual({ problem: expect.stringContaining('it is stopped') });
+  expect(await ask('backupForRecovery', { ...request, of: 'present' })).toEqual({
+    isBeyondSaving: true,
+    problem: expect.stringContaining('it is stopped'),
+  });
 });
 
 test("Temporal runs the manifest's backup schedule, which can be changed and removed, and old backups are deleted", async () => {

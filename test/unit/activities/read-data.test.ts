@@ -6,7 +6,7 @@ const access = { clusterUid: 'uid-demo', server: '' };
 const signal = new AbortController().signal;
 
 /** An API server with these objects, which records the kinds that are listed. */
-function apiWith(objects: readonly { readonly kind: string }[]) {
+function apiWith(objects: readonly { readonly kind: string }[], nodeCount = 0) {
   const listed: string[] = [];
   const workload: Parameters<typeof readData>[0] = {
     async readObjects(_access, { kind }, { onPage }) {
@@ -15,27 +15,28 @@ function apiWith(objects: readonly { readonly kind: string }[]) {
     },
     async readNodes() {
       listed.push('Node');
-      return [];
+      return Array.from({ length: nodeCount }, (_, index) => ({ name: `w-${index}`, labels: {}, conditions: [] }));
     },
   };
   return { workload, listed };
 }
 
-test('a cluster without volumes on its Machines costs one list', async () => {
-  const { workload, listed } = apiWith([]);
+test('a large cluster's Pods are listed only in privileged Namespaces', async () => {
+  const { workload, listed } = apiWith([], 101);
   expect(await readData(workload, access, signal)).toEqual([]);
-  expect(listed).toEqual(['PersistentVolume']);
+  expect(listed).toEqual(['Node', 'PersistentVolume', 'Namespace']);
 });
 
-test('Pods are listed only to find a volume that has no node affinity', async () => {
+test('Pods show where a volume without node affinity is, and which folders they write to', async () => {
   const [volume] = localVolume('db', 'w-1');
-  const placed = apiWith([volume]);
-  await readData(placed.workload, access, signal);
-  expect(placed.listed).toEqual(['PersistentVolume', 'StorageClass', 'Node']);
-
   const anywhere = { ...volume, spec: { hostPath: { path: '/data' }, claimRef: volume.spec.claimRef } };
-  const pod = { kind: 'Pod', spec: { nodeName: 'w-2', volumes: [{ persistentVolumeClaim: { claimName: 'db' } }] } };
-  expect(await readData(apiWith([anywhere, pod]).workload, access, signal)).toEqual([{ nodes: ['w-2'], claims: ['shop/db'] }]);
+  const volumes = [{ persistentVolumeClaim: { claimName: 'db' } }, { name: 'own', hostPath: { path: '/srv' } }];
+  const spec = { nodeName: 'w-2', volumes, containers: [{ volumeMounts: [{ name: 'own' }] }] };
+  const pod = { kind: 'Pod', metadata: { namespace: 'shop' }, spec };
+  expect(await readData(apiWith([anywhere, pod]).workload, access, signal)).toEqual([
+    { nodes: ['w-2'], claims: ['shop/db'] },
+    { nodes: ['w-2'], claims: ['hostPath /srv of Namespace shop'] },
+  ]);
 });
 
 test('removals that run side by side share a read, and none gets an answer that is older than its call', async () => {

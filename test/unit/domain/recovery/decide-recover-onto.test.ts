@@ -60,7 +60,7 @@ describe("making a new cluster from an old cluster's backup", () => {
       'everything written to the API after 2026-11-20 13:00:00 UTC is lost (backup 20261120-130000-abcdef)',
       'certificate authorities and service-account keys are those of cluster demo, which must never run again: its credentials also work for new',
       'cluster demo does not answer at https://172.30.4.2:6443 nor on 127.0.0.1:22000; Slipway cannot see whether it runs elsewhere',
-      'a backup contains no volumes; the PersistentVolumes of new still point to those of cluster demo',
+      'a backup contains no volumes; new takes over the load balancers and cloud volumes of cluster demo',
       expect.stringContaining('admission webhooks that fail closed'),
       'cluster demo is still managed here, unchanged: slipway delete cluster demo removes its remains',
     ]);
@@ -79,7 +79,7 @@ describe("making a new cluster from an old cluster's backup", () => {
       'cluster demo answers at https://172.30.4.2:6443, and is not touched',
       expect.stringContaining('volumes'),
       expect.stringContaining('admission webhooks that fail closed'),
-      'the workloads of new use the same external systems (DNS, load balancers, databases, mail)',
+      'the workloads of new use the same external systems (DNS, databases, mail)',
     ]);
   });
 
