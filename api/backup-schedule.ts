@@ -1,5 +1,5 @@
 import { findLongestPause } from './cron-times.ts';
-import { findTimeZone } from './validation/cron.ts';
+import { findTimeZone } from './validation/time-zones.ts';
 
 /** How many backups a schedule keeps: the newest ones, and the newest of each of the latest hours and days (UTC) that have a backup. */
 export type BackupRetention = { readonly last: number; readonly hourly: number; readonly daily: number };

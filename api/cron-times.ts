@@ -1,4 +1,4 @@
-import { isEvery, readCronFields } from './validation/cron.ts';
+/** Computes when a valid cron expression runs. Workflows call this, so it uses no library, which would enlarge their bundle. */
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -19,7 +19,7 @@ export const toTemporalCron = (cron: string): readonly string[] => {
   return [`${minute} ${hour} ${day} ${month} *`, `${minute} ${hour} * ${month} ${weekday}`];
 };
 
-/** Returns the longest time between two runs of a cron expression, in milliseconds. */
+/** Returns the longest time between two runs of a cron expression, in milliseconds; 0 if it never runs. */
 export const findLongestPause = (cron: string): number => {
   const times = readTimes(cron);
   const runsOn = readDays(cron);
@@ -56,3 +56,29 @@ const readDays = (cron: string): ((day: number) => boolean) => {
     );
   };
 };
+
+/** True if a field of a cron expression does not restrict the time. */
+const isEvery = (field: string): boolean => field === '*' || field === '*/1';
+
+const NAMES = ['jan feb mar apr may jun jul aug sep oct nov dec', 'sun mon tue wed thu fri sat'].map((names) => names.split(' '));
+const FIELDS = [
+  { min: 0, max: 59 },
+  { min: 0, max: 23 },
+  { min: 1, max: 31 },
+  { min: 1, max: 12, names: NAMES[0] },
+  { min: 0, max: 7, names: NAMES[1] },
+];
+
+/** Returns the values that match each of the five fields, in ascending order. */
+const readCronFields = (cron: string): readonly (readonly number[])[] =>
+  FIELDS.map(({ min, max, names = [] }, index) => {
+    const toNumber = (value: string): number => (names.includes(value) ? names.indexOf(value) + min : Number(value));
+    const matches = (part: string, value: number): boolean => {
+      const [range = '', step] = part.split('/');
+      const [first = min, last = step === undefined ? first : max] = range === '*' ? [min, max] : range.split('-').map(toNumber);
+      return value >= first && value <= last && (value - first) % Number(step ?? 1) === 0;
+    };
+    const parts = (cron.toLowerCase().split(' ')[index] ?? '*').split(',');
+    const values = Array.from({ length: max - min + 1 }, (_, offset) => min + offset);
+    return values.filter((value) => parts.some((part) => matches(part, value)));
+  });

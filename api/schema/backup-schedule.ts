@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { DEFAULT_BACKUP_SCHEDULE, RETENTION_LIMITS } from '../backup-schedule.ts';
-import { checkCron, checkTimeZone, readCron } from '../validation/cron.ts';
+import { checkCron, readCron } from '../validation/cron.ts';
+import { checkTimeZone } from '../validation/time-zones.ts';
 import { checkAtLeast, checkDuration } from '../validation/durations.ts';
 import { addWrong, integer, object, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';

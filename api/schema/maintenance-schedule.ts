@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { WEEKDAYS } from '../maintenance-schedule.ts';
-import { checkTimeZone } from '../validation/cron.ts';
+import { checkTimeZone } from '../validation/time-zones.ts';
 import { parseDateTime } from '../validation/dates.ts';
 import { checkThat, missing } from '../validation/wrong.ts';
 import { addWrong, checked, list, notEmpty, object, text } from './fields.ts';

@@ -1,5 +1,6 @@
 import { defined } from '../../api/defined.ts';
-import { checkCron, checkTimeZone, readCron } from '../../api/validation/cron.ts';
+import { checkCron, readCron } from '../../api/validation/cron.ts';
+import { checkTimeZone } from '../../api/validation/time-zones.ts';
 import { UsageError } from '../../client/errors.ts';
 
 type CronFlags = { readonly cron?: string; readonly timeZone?: string };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkTimeZone } from '../../../api/validation/cron.ts';
+import { checkTimeZone } from '../../../api/validation/time-zones.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';
 import { versions } from '../../../api/versions.mjs';
 import { adviceOf } from './support/parse-good.ts';
