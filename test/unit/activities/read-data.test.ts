@@ -21,7 +21,7 @@ function apiWith(objects: readonly { readonly kind: string }[], nodeCount = 0) {
   return { workload, listed };
 }
 
-test('a large cluster's Pods are listed only in privileged Namespaces', async () => {
+test("a large cluster's Pods are listed only in privileged Namespaces", async () => {
   const { workload, listed } = apiWith([], 101);
   expect(await readData(workload, access, signal)).toEqual([]);
   expect(listed).toEqual(['Node', 'PersistentVolume', 'Namespace']);
