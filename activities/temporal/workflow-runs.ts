@@ -8,12 +8,11 @@ import { ifFound } from './lookups.ts';
 type HistoryPage = Awaited<ReturnType<Client['workflowService']['getWorkflowExecutionHistoryReverse']>>;
 type HistoryEvent = NonNullable<NonNullable<HistoryPage['history']>['events']>[number];
 
-/** A run of one of Slipway's workflows. `startedAt` is epoch milliseconds. */
+/** A run of one of Slipway's workflows. */
 export type WorkflowRun = Pick<LastRun, 'isOpen' | 'generation'> & {
   readonly workflowId: string;
   readonly runId: string;
   readonly type: string;
-  readonly startedAt: number;
   /** Version of the data in the run's history. */
   readonly dataVersion: number;
 };
@@ -67,11 +66,11 @@ export function createWorkflowRuns({ client, start }: { readonly client: Client;
       let nextPageToken: Uint8Array | undefined;
       do {
         const page = await workflowService.listWorkflowExecutions({ namespace, query, ...defined({ nextPageToken }) });
-        for (const { execution, type, taskQueue, startTime } of page.executions) {
+        for (const { execution, type, taskQueue } of page.executions) {
           const generation = start.generationOf(taskQueue ?? '');
           const ids = { workflowId: execution?.workflowId ?? '', runId: execution?.runId ?? '', type: type?.name ?? '' };
           const dataVersion = start.dataVersionOf(taskQueue ?? '');
-          if (generation !== undefined) found.push({ ...ids, generation, dataVersion, isOpen: true, startedAt: timeOf(startTime) });
+          if (generation !== undefined) found.push({ ...ids, generation, dataVersion, isOpen: true });
         }
         ({ nextPageToken } = page);
       } while (nextPageToken.length > 0);
@@ -82,10 +81,10 @@ export function createWorkflowRuns({ client, start }: { readonly client: Client;
     async find(workflowId: string): Promise<WorkflowRun | undefined> {
       const found = await ifFound(client.workflow.getHandle(workflowId).describe());
       if (found === undefined) return undefined;
-      const { runId, type, taskQueue, status, startTime } = found;
+      const { runId, type, taskQueue, status } = found;
       const generation = start.generationOf(taskQueue) ?? 'same';
       const dataVersion = start.dataVersionOf(taskQueue);
-      return { workflowId, runId, type, generation, dataVersion, isOpen: status.name === 'RUNNING', startedAt: startTime.getTime() };
+      return { workflowId, runId, type, generation, dataVersion, isOpen: status.name === 'RUNNING' };
     },
 
     async readLastInput(run: WorkflowRun, activity: string): Promise<LastInput> {

@@ -23,18 +23,24 @@ export const decodeManifest = async (bytes: AsyncIterable<Uint8Array>, source: s
   if (read === undefined) return { problem: problemOfText({ source, wrong: TOO_LARGE }) };
   const packed = findPacking(read);
   if (packed !== undefined) return { problem: problemOfText({ source, wrong: packed }) };
+  const text = decodeText(read);
+  return isText(read) ? { text } : { problem: problemOfText({ source, position: findWrongCharacter(text), wrong: NOT_UTF8 }) };
+};
+
+/** False for invalid bytes, and for zeros, which UTF-16 without a byte order mark has. */
+const isText = (bytes: Uint8Array): boolean => {
   try {
-    return { text: decodeText(read, { fatal: true }) };
+    return !decodeText(bytes, { fatal: true }).includes('\0');
   } catch {
-    return { problem: problemOfText({ source, position: findWrongCharacter(read), wrong: NOT_UTF8 }) };
+    return false;
   }
 };
 
 /** Does not guess the file's encoding, because any of many code pages could fit. */
 const NOT_UTF8: Wrong = { message: 'the file is not UTF-8: this character cannot be read', expected: 'save the file as UTF-8' };
 
-const findWrongCharacter = (bytes: Uint8Array): Position => {
-  const [before = ''] = decodeText(bytes).split('\uFFFD', 1);
+const findWrongCharacter = (text: string): Position => {
+  const [before = ''] = text.replace('\0', '\uFFFD').split('\uFFFD', 1);
   const lines = before.split('\n');
   return { line: lines.length, column: (lines.at(-1) ?? '').length + 1 };
 };

@@ -22,7 +22,10 @@ export const unread: HoldRule = {
       : waitOf(ownerOf(disruption.machine), { type: 'unread' }, "the cluster's volumes and checks must be read first"),
 };
 
-/** Data that no person has given up is never deleted. */
+/**
+ * Data that no person has given up is never deleted.
+ * The claims of a machine that has vanished stay too, because a database that silently starts empty can overwrite its replicas.
+ */
 export const dataOnMachine: HoldRule = {
   wait(state, { disruption }) {
     const decision = disruption && decideData(state, disruption);

@@ -101,7 +101,10 @@ export type Operation = {
   readonly withoutSpareHost?: readonly string[];
   /** Names of the Machines that a patch has not updated or skipped yet, in order. */
   readonly unpatched?: readonly string[];
-  /** Claims whose data a user has agreed to lose (--allow-data-loss). The agreement ends with the operation. */
+  /**
+   * Claims whose data a user has agreed to lose (--allow-data-loss). The agreement ends with the operation.
+   * It names claims, not volumes, so that it covers a claim that Slipway has made anew on another outdated Machine.
+   */
   readonly mayLose?: readonly string[];
   /** Who let the operation run outside of maintenance windows, when (epoch milliseconds, workflow time) and why. */
   readonly outsideWindow?: { readonly actor: string; readonly at: number; readonly reason: string };

@@ -9,6 +9,7 @@ async function* give(...chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Arra
 }
 
 test.for([
+  ['UTF-16 without a byte order mark', Buffer.from('kind: Cluster', 'utf16le'), 1, 2],
   ['ISO 8859-1', Buffer.from(TEXT, 'latin1'), 3, 10],
   ['UTF-8 that is cut off within a character', Buffer.from(TEXT).subarray(0, TEXT.indexOf('ü') + 1), 3, 10],
   ['UTF-8 with one byte of another encoding', Buffer.concat([Buffer.from(TEXT), Buffer.from([0x23, 0xe4, 0x0a])]), 4, 2],
