@@ -47,15 +47,15 @@ export function fromStored<Each extends Kind>(kind: Each, written: unknown, revi
 }
 
 /**
- * Returns a copy of a value that passes its schema. Drops fields that the schema does not know, because no type has them and no code reads
- * them, while refusing the value would stop its cluster.
+ * Returns a copy of a value that passes its schema. Refusing a value would stop its cluster, so this drops what no code can rely on:
+ * fields that no type has, and optional ones that are null, as NaN and Infinity are in JSON.
  */
 export function conform<Each extends Kind>(kind: Each, value: unknown): Converted<Document<Each>> {
   const { schema } = documents[kind];
   const copy: unknown = JSON.parse(JSON.stringify(value));
   const { issues } = schema.safeParse(copy).error ?? {};
   if (issues === undefined) return { value: checked<Document<Each>>(copy), dropped: [] };
-  const dropped = issues.flatMap((issue) => (issue.code === 'unrecognized_keys' ? dropKeys(copy, issue) : []));
+  const dropped = issues.flatMap((issue) => dropFields(copy, issue));
   const second = check(schema, copy);
   return second.problem === undefined ? { value: second.value, dropped } : second;
 }
@@ -73,10 +73,12 @@ function checked(value: unknown): unknown {
   return value;
 }
 
-function dropKeys(root: unknown, { path, keys }: z.core.$ZodIssueUnrecognizedKeys): readonly string[] {
-  const owner = path.reduce((parent: unknown, key) => Reflect.get(Object(parent), key), root);
-  for (const key of keys) Reflect.deleteProperty(Object(owner), key);
-  return keys.map((key) => [...path, key].join('.'));
+function dropFields(root: unknown, issue: z.core.$ZodIssue): readonly string[] {
+  const valueAt = (path: readonly PropertyKey[]) => path.reduce((parent: unknown, key) => Reflect.get(Object(parent), key), root);
+  const nulls = valueAt(issue.path) === null ? [issue.path] : [];
+  const paths = issue.code === 'unrecognized_keys' ? issue.keys.map((key) => [...issue.path, key]) : nulls;
+  for (const path of paths) Reflect.deleteProperty(Object(valueAt(path.slice(0, -1))), path.at(-1) ?? '');
+  return paths.map((path) => path.join('.'));
 }
 
 function migrate(kind: Kind, value: Json, from: number, revisions: Revisions): Json {

@@ -1,11 +1,11 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { AutoscalerInput } from '../../domain/autoscaler/input.ts';
 import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
-import { fromStored } from '../../stored/convert.ts';
+import { isJson, storedVersion, versionOf } from '../../stored/migrate.ts';
 import type { Store } from '../seams/store.ts';
-import { encodeDocument, readDocument } from '../store/documents.ts';
+import { encodeDocument, readDocument, upgradeUnchecked } from '../store/documents.ts';
 import { ifDamaged } from '../store/errors.ts';
-import { parseJson } from '../store/store-json.ts';
+import { encodeJson, parseJson } from '../store/store-json.ts';
 import { clusterKey } from '../store/store-keys.ts';
 
 /** Number of decisions kept for each cluster. For a cluster with 35,000 Pods, a hundred need 10 MB. */
@@ -33,7 +33,8 @@ export function createLedger(store: Store): AutoscalerLedger {
     find,
     async add(uid, input) {
       const id = new Date(input.now).toISOString().replaceAll(/[:.]/g, '-').toLowerCase();
-      await store.put(key(uid, id, 'input'), gzipSync(encodeDocument('autoscalerInput', input)));
+      // Only `load` checks an input, because it has values from users' Pods, which must neither stop nor delay the autoscaler.
+      await store.put(key(uid, id, 'input'), gzipSync(encodeJson({ schemaVersion: storedVersion, ...input })));
       for (const old of (await idsOf(uid)).slice(0, -kept)) {
         await store.delete(key(uid, old, 'input'));
         await store.delete(key(uid, old, 'entry'));
@@ -43,7 +44,10 @@ export function createLedger(store: Store): AutoscalerLedger {
     conclude: async (uid, entry) => store.put(key(uid, entry.id, 'entry'), encodeDocument('autoscalerDecision', entry)),
     async load(uid, id) {
       const bytes = await store.get(key(uid, id, 'input'));
-      return bytes && fromStored('autoscalerInput', parseJson(gunzipSync(bytes))).value;
+      const written = bytes && parseJson(gunzipSync(bytes));
+      if (!isJson(written)) return undefined;
+      const { schemaVersion: _version, ...value } = written;
+      return (await upgradeUnchecked(store, 'autoscalerInput', { value, version: versionOf(written) })).value;
     },
     async list(uid) {
       const entries = await Promise.all((await idsOf(uid)).map((id) => find(uid, id)));

@@ -1,6 +1,6 @@
 import { currentWave } from '../../domain/fleet/fleet-state.ts';
 import type { Store } from '../seams/store.ts';
-import { upgradeFromHistory } from '../store/documents.ts';
+import { upgradeUnchecked } from '../store/documents.ts';
 import { readFleet, saveFleet } from '../store/fleet-records.ts';
 import type { WorkflowRuns } from '../temporal/workflow-runs.ts';
 import type { Continued } from './continue-cluster.ts';
@@ -21,7 +21,7 @@ export async function continueFleet({ store, runs, workflow }: FleetDeps, name: 
   if (run?.generation === 'newer') return undefined;
   const last = run && { value: (await runs.readLastInput(run, 'recordFleet')).input, version: run.dataVersion };
   // A run that has saved nothing has its own input there, which is no fleet.
-  const saved = last && (await upgradeFromHistory(store, 'fleet', last)).value;
+  const saved = last && (await upgradeUnchecked(store, 'fleet', last)).value;
   // An older copy of the store gets the state from Temporal's history.
   if (saved !== undefined) await saveFleet(store, saved);
   const isBehind = (saved?.version ?? 0) < (stored?.version ?? 0);

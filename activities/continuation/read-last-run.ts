@@ -5,7 +5,7 @@ import type { LastRun } from '../../domain/recovery/decide-continuation.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { isJson, migrateRequest } from '../../stored/migrate.ts';
 import type { Store } from '../seams/store.ts';
-import { upgradeFromHistory } from '../store/documents.ts';
+import { upgradeUnchecked } from '../store/documents.ts';
 import type { LastInput, WorkflowRun, WorkflowRuns } from '../temporal/workflow-runs.ts';
 
 /** The input of `recordCluster` or of the cluster workflow, in every released version. A cluster's first run begins without a state. */
@@ -25,7 +25,7 @@ export async function readLastRun({ store, runs }: Deps, run: WorkflowRun): Prom
   const { input, isDone, updates } = await runs.readLastInput(run, 'recordCluster');
   const { data } = inputSchema.safeParse(input);
   const read =
-    data?.state === undefined ? undefined : await upgradeFromHistory(store, 'state', { value: data.state, version: run.dataVersion });
+    data?.state === undefined ? undefined : await upgradeUnchecked(store, 'state', { value: data.state, version: run.dataVersion });
   if (data === undefined || read?.problem !== undefined) {
     throw new Error(
       `${run.workflowId}: its last state has an unknown format (${read?.problem ?? 'it is no input of a cluster'}). Nothing was changed. Start the Slipway version that created it.`,

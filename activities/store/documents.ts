@@ -38,8 +38,8 @@ export async function upgradeDocument<Each extends Kind>(store: Reader, kind: Ea
   return warned(kind, fromStored(kind, written, new Map(await Promise.all(revisions))));
 }
 
-/** Like `upgradeDocument`, for a value in Temporal's history, which names no version and has not passed a schema yet. */
-export async function upgradeFromHistory<Each extends Kind>(
+/** Like `upgradeDocument`, for a value that has not passed a schema yet, such as one in Temporal's history. */
+export async function upgradeUnchecked<Each extends Kind>(
   store: Reader,
   kind: Each,
   { value, version }: { readonly value: unknown; readonly version: number },

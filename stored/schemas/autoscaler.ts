@@ -25,7 +25,7 @@ import type { DrainRule, Stay } from '../../domain/autoscaler/refusal.ts';
 import type { GroupChange } from '../../domain/commands/autoscale.ts';
 import { autoscalerSettings } from './autoscaler-settings.ts';
 import { labelSelector, taint } from './common.ts';
-import { bytes, exactly, flag, lines, millicores, numbers, objectOf, texts } from './parts.ts';
+import { bytes, exactly, flag, lines, millicores, numbers, objectOf, texts, typedAs } from './parts.ts';
 
 const nodeGroup = objectOf<NodeGroup>()({
   minSize: z.number(),
@@ -87,7 +87,8 @@ const nodeSelectorTerm = objectOf<NodeSelectorTerm>()({
 
 const toleration = objectOf<Toleration>()({
   key: z.string().exactOptional(),
-  operator: z.enum(['Exists', 'Equal']).exactOptional(),
+  // Kubernetes has more operators than the autoscaler knows.
+  operator: typedAs<'Exists' | 'Equal'>(z.string()).exactOptional(),
   value: z.string().exactOptional(),
   effect: z.string().exactOptional(),
 });

@@ -33,8 +33,8 @@ export const texts = z.record(z.string(), z.string());
 export const numbers = z.record(z.string(), z.number());
 
 /** Gives a schema a narrower type than it checks. */
-function typedAs<T>(schema: z.ZodType): z.ZodType<T>;
-function typedAs(schema: z.ZodType): z.ZodType {
+export function typedAs<T>(schema: z.ZodType): z.ZodType<T>;
+export function typedAs(schema: z.ZodType): z.ZodType {
   return schema;
 }
 

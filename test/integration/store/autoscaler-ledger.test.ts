@@ -20,3 +20,12 @@ test("the stored input of an autoscaler decision with an older release's default
   await store.put(clusterKey('uid-1', 'autoscaler', 'then.input.json.gz'), gzipSync(JSON.stringify(older)));
   expect(await createLedger(store).load('uid-1', 'then')).toEqual(input({}));
 });
+
+const withPod = (fields: string) => ({ ...input({}), classes: [{ namespace: 'shop', labels: {}, requests: {}, ...JSON.parse(fields) }] });
+
+test('no value in a Pod keeps a decision from being stored, because the autoscaler would then not act', async () => {
+  const ledger = createLedger(await openFileStore(scratchOfTest()));
+  const known = withPod('{ "tolerations": [{ "key": "level", "operator": "Gt", "value": "2" }] }');
+  expect(await ledger.load('uid-1', await ledger.add('uid-1', known))).toEqual(known);
+  expect(await ledger.load('uid-1', await ledger.add('uid-1', withPod('{ "priority": "high" }')))).toBeUndefined();
+});

@@ -47,10 +47,11 @@ test("a document of today's version must pass its schema, and its problem names 
   expect(read({ ...record, standing: { remediations: 7 } }, 1).problem).toBe('it does not have the fields of version 2');
 });
 
-test('a value to be stored loses the fields that no type has, and is refused with a wrong one', () => {
+test('a value to be stored loses the fields that no type has and optional numbers that JSON lacks, and is refused with a wrong one', () => {
   expect(conform('cluster', withMachine({ colour: 'red' }))).toEqual({
     value: record,
     dropped: ['machines.0.colour', 'machines.1.colour'],
   });
+  expect(conform('cluster', withMachine({ renewedAt: Infinity })).value).toEqual(record);
   expect(conform('cluster', withMachine({ createdAt: Number.NaN })).problem).toContain('machines.0.createdAt');
 });
