@@ -7,6 +7,7 @@ import { conform, fromStored } from '../../../stored/convert.ts';
 import { firstVersion, storedVersion } from '../../../stored/migrate.ts';
 import { migrations } from '../../../stored/migrations/all.ts';
 import { objectOf } from '../../../stored/schemas/parts.ts';
+import { workflowGeneration } from '../../../workflows/contracts/contracts.ts';
 import { wholeCluster } from '../domain/rollout/support/rolling.ts';
 
 test('no stored schema changes without a migration', () => {
@@ -15,9 +16,9 @@ test('no stored schema changes without a migration', () => {
   expect(describeStoredFormat(), advice).toEqual(JSON.parse(readFileSync(storedFormatFile, 'utf8')));
 });
 
-test('migrations are numbered without gaps, and their generations never fall', () => {
+test('migrations are numbered without gaps, and their generations rise to that of the workflows at most', () => {
   expect(migrations.map(({ version }) => version)).toEqual(migrations.map((_, index) => firstVersion + 1 + index));
-  const generations = migrations.map(({ generation }) => generation);
+  const generations = [...migrations.map(({ generation }) => generation), workflowGeneration];
   expect(generations).toEqual(generations.toSorted((a, b) => a - b));
 });
 
