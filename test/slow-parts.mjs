@@ -45,7 +45,7 @@ export const slowParts = {
   // Runs alone, because five control planes use all of two cores.
   'five-control-planes': full('scale-1-3-5-3-1'),
   upgrades: full('upgrade-3-2', 'side-by-side', 'flannel'),
-  'last-release': full('from-last-release'),
+  'last-release': full('from-last-release', 'take-over-midway'),
   minors: full('upgrade-all-minors', 'fleet'),
   repairs: full('remediation', 'node-problems', 'maintenance'),
   mirror: full('mirror'),

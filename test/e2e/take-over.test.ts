@@ -1,11 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { z } from 'zod';
 import { isFull } from '../how-many.ts';
 import { saveEvidence } from './harness/evidence.ts';
 import { createInstallation, type Installation } from './harness/installation.ts';
 import { note } from './harness/note.ts';
-import { unpackReleasedHome } from './harness/released-home.ts';
+import { listReleasedBackups, listReleasedMachines, unpackReleasedHome } from './harness/released-home.ts';
 import { hasServer } from '../../cli/local/temporal-programs.ts';
 
 const shared = ['blocked', 'halfway', 'held', 'rested'];
@@ -19,10 +20,13 @@ const releases = [
   ['244a7d0f', [...shared, 'mended', 'guarded'], '0 3 * * *', 6, 'v1.37.3'],
   ['d916cd7a', [...shared, 'mended', 'guarded', 'early', 'late'], '0 3 * * *', 6, 'v1.37.3'],
   ['deb28ec8', [...shared, 'mended', 'guarded', 'early', 'late'], '0 3 * * *', 6, 'v1.37.3'],
+  ['a930135a', [...shared, 'mended', 'guarded', 'early', 'late'], '0 3 * * *', 6, 'v1.37.3'],
 ] as const;
 
-/** `npm test` opens the oldest and the newest installation, and the full run all. */
-const opened = releases.filter((_release, index) => isFull || index === 0 || index === releases.length - 1);
+/** `npm test` opens the newest installation, and the full run all. test/integration/store/released-installations.test.ts migrates all. */
+const opened = isFull ? releases : releases.slice(-1);
+
+const listed = z.object({ items: z.array(z.object({ name: z.string(), upToDate: z.boolean().nullable() })) });
 
 let installation: Installation;
 
@@ -43,10 +47,16 @@ describe.each(opened)(
   'upgrading Slipway over an installation of release %s',
   (release, clusters, schedule, machinesBeforeBlocked, upgradedTo) => {
     let told = '';
+    let released: { readonly machines: readonly string[]; readonly backups: ReadonlyMap<string, readonly string[]> };
 
     beforeAll(async () => {
       installation = await createInstallation('take-over');
       await unpackReleasedHome(release, installation.home.root);
+      const { root } = installation.home;
+      released = {
+        machines: listReleasedMachines(root),
+        backups: new Map(clusters.map((name) => [name, listReleasedBackups(root, name)])),
+      };
       await installation.up();
       told = installation.transcript.at(-1)?.stderr ?? '';
       if (hasServer()) await succeed('up', '--close');
@@ -64,6 +74,16 @@ describe.each(opened)(
       expect(told).toContain(`taken over from an older version: ${names}`);
       expect(told).not.toContain('was not taken over');
       expect(told).toMatch(/this installation is open: .*slipway up --close/);
+    });
+
+    test('after an upgrade of Slipway, all Machines stay, and only those of the Kubernetes upgrade are outdated', async () => {
+      const found = await Promise.all(
+        clusters.map(async (name) => listed.parse(JSON.parse(await succeed('get', 'machines', '--cluster', name, '-o', 'json')))),
+      );
+      const all = found.flatMap(({ items }) => items);
+      expect(all.map(({ name }) => name).toSorted()).toEqual(released.machines);
+      const outdated = all.filter(({ upToDate }) => upToDate === false).map(({ name }) => name);
+      expect(outdated.toSorted()).toEqual(released.machines.filter((name) => name.startsWith('halfway-')));
     });
 
     test('after an upgrade of Slipway, the old manifest still conflicts with the replicas that `scale` has set', async () => {
@@ -148,6 +168,17 @@ describe.each(opened)(
         expect(await machines('early')).toEqual(early);
         const folder = join(import.meta.dirname, `../fixtures/releases/${release}-fleet`);
         expect(await succeed('plan', '-f', folder)).toContain('nothing to do');
+      },
+    );
+
+    test.runIf(isFull).each(clusters.filter((name) => name === 'rested' || name === 'guarded'))(
+      'after an upgrade of Slipway, the cluster %s recovers from a backup of the older release without a new Machine',
+      async (cluster) => {
+        const [backup = ''] = released.backups.get(cluster) ?? [];
+        await succeed('recover', `cluster/${cluster}`, '--backup', backup, '--yes');
+        await succeed('rollout', 'status', `cluster/${cluster}`);
+        const names = (await machines(cluster)).map((name) => name.replace('machine/', ''));
+        expect(names).toEqual(released.machines.filter((name) => name.startsWith(`${cluster}-`)));
       },
     );
 

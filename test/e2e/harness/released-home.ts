@@ -1,10 +1,11 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, globSync, readFileSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createZstdDecompress } from 'node:zlib';
 import { extract } from 'tar-stream';
+import { z } from 'zod';
 import type { PostgresServer } from '../../integration/store/postgres-server.ts';
 
 /** Unpacks a SLIPWAY_HOME directory that an earlier release has created: store, keys, backups and Temporal's database. */
@@ -36,4 +37,18 @@ export async function restoreReleasedStore(home: string, postgres: PostgresServe
   const dump = await readFile(join(home, 'store.sql'), 'utf8');
   await postgres.query(dump.replaceAll('public.slipway_', `${schema}.slipway_`));
   return address;
+}
+
+/** Returns the IDs of a cluster's backups in an unpacked installation, oldest first. */
+export function listReleasedBackups(home: string, cluster: string): readonly string[] {
+  const paths = globSync(join(home, 'backups', cluster, '*', '*.slipway-backup'));
+  return paths.map((path) => basename(path, '.slipway-backup')).toSorted();
+}
+
+const record = z.object({ machines: z.array(z.object({ name: z.string() })) });
+
+/** Returns the sorted names of all Machines in an unpacked installation, whose store has one record for each cluster. */
+export function listReleasedMachines(home: string): readonly string[] {
+  const records = globSync(join(home, 'store/data/clusters/*/records/*.json')).map((path) => readFileSync(path, 'utf8'));
+  return records.flatMap((text) => record.parse(JSON.parse(text)).machines.map(({ name }) => name)).toSorted();
 }
