@@ -86,14 +86,13 @@ test.for([
 ] as const)('the installation of release %s migrates, and gives Slipway nothing new to do', async ([release, count, waiting]) => {
   const { clusters, backups, members } = await migrate(release);
   expect(clusters).toHaveLength(count);
-  for (const record of clusters) {
-    const { identity, desired, machines, standing } = record;
+  for (const { desired, machines, standing } of clusters) {
     expect(withOtherSettings(desired, existingMachines({ machines, ...standing }))).toEqual([]);
     // The upgrade of halfway has not begun, so its cluster still has the configuration of its Machines' version.
     const wanted = wantedPublished(desired, machines[0] ?? desired.controlPlane);
     expect(wanted).toMatchObject(standing?.published ?? wanted);
-    if (!['halfway', 'blocked'].includes(identity.name)) expect(stepsLeft(record)).toEqual([]);
   }
+  expect(clusters.filter(({ identity }) => !['halfway', 'blocked'].includes(identity.name)).flatMap(stepsLeft)).toEqual([]);
 
   expect(backups).not.toEqual([]);
   for (const backup of backups) expect(withOtherSettings(specificationToRestore(backup), backup.manifest.machines)).toEqual([]);

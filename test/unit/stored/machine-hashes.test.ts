@@ -114,10 +114,10 @@ describe("a cluster's state", () => {
 
 const marking = (template: string) => markOf({ ...idle, machines: idle.machines.map((machine) => ({ ...machine, template })) });
 
-describe("a cluster's Lease", () => {
-  const adopted = (template: string, desired: DesiredCluster) =>
-    withMarkedTemplates(idle.machines, migrateMark(marking(template), { ...idle, desired }))[0]?.template;
+const adopted = (template: string, desired: DesiredCluster) =>
+  withMarkedTemplates(idle.machines, migrateMark(marking(template), { ...idle, desired }))[0]?.template;
 
+describe("a cluster's Lease", () => {
   test('names a template that the store knows', () => {
     expect([adopted(first.now, today), adopted(second.now, today)]).toEqual([second.now, second.now]);
   });

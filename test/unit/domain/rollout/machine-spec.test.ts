@@ -41,34 +41,34 @@ const registration = (before: NodeRegistration): NodeRegistration => ({
 
 const written = (each: DesiredCluster) => [wantedPublished(each, { version: from }), addonsHash(each), templateParts(each.controlPlane)];
 
-describe('a later release', () => {
-  /** Stands for a migration that adds a field at every level, and writes each optional setting out. */
-  function migrated(before: DesiredCluster): DesiredCluster {
-    const added = { newField: 'its default' };
-    const desired = mapOwners(before, (owner) => ({
-      ...owner,
-      ...added,
-      infrastructure: { ...owner.infrastructure, ...added, preLoadImages: [] },
-      bootstrap: { ...owner.bootstrap, ...added, bootCommands: [], mounts: [], kubeletConfiguration: {} },
-      join: { ...added, skipPhases: [], timeouts: {} },
-      safeguards: { ...added, ...Object.fromEntries(SAFEGUARD_NAMES.map((name) => [name, false])) },
-    }));
-    const { clusterConfiguration: config, joinNodeRegistration } = desired.controlPlane;
-    const clusterConfiguration = {
-      ...config,
-      ...added,
-      apiServer: { ...config.apiServer, ...added, extraEnvs: [] },
-      etcd: { ...config.etcd, ...added, serverCertSANs: [] },
-      imageRepository: 'registry.k8s.io',
-      certificateValidityPeriodDays: 365,
-    };
-    return {
-      ...desired,
-      controlPlane: { ...desired.controlPlane, clusterConfiguration, joinNodeRegistration: registration(joinNodeRegistration) },
-      machineDeployments: desired.machineDeployments.map((each) => ({ ...each, nodeRegistration: registration(each.nodeRegistration) })),
-    };
-  }
+/** Stands for a migration that adds a field at every level, and writes each optional setting out. */
+function migrated(before: DesiredCluster): DesiredCluster {
+  const added = { newField: 'its default' };
+  const desired = mapOwners(before, (owner) => ({
+    ...owner,
+    ...added,
+    infrastructure: { ...owner.infrastructure, ...added, preLoadImages: [] },
+    bootstrap: { ...owner.bootstrap, ...added, bootCommands: [], mounts: [], kubeletConfiguration: {} },
+    join: { ...added, skipPhases: [], timeouts: {} },
+    safeguards: { ...added, ...Object.fromEntries(SAFEGUARD_NAMES.map((name) => [name, false])) },
+  }));
+  const { clusterConfiguration: config, joinNodeRegistration } = desired.controlPlane;
+  const clusterConfiguration = {
+    ...config,
+    ...added,
+    apiServer: { ...config.apiServer, ...added, extraEnvs: [] },
+    etcd: { ...config.etcd, ...added, serverCertSANs: [] },
+    imageRepository: 'registry.k8s.io',
+    certificateValidityPeriodDays: 365,
+  };
+  return {
+    ...desired,
+    controlPlane: { ...desired.controlPlane, clusterConfiguration, joinNodeRegistration: registration(joinNodeRegistration) },
+    machineDeployments: desired.machineDeployments.map((each) => ({ ...each, nodeRegistration: registration(each.nodeRegistration) })),
+  };
+}
 
+describe('a later release', () => {
   test('adds fields with defaults, and no Machine is outdated', () => {
     const state = onHosts({ controlPlanes: 3, workers: 2 });
     expect(outdatedIn({ ...state, desired: migrated(state.desired) })).toEqual([]);
