@@ -165,6 +165,8 @@ test('scaling the control planes from 3 to 1 while a client writes loses no ackn
   expect(acknowledged).toBeGreaterThan(100);
   const { machines } = await expectSound(installation, cluster);
   expect(machines.map(({ role }) => role)).toEqual(['control-plane', 'worker']);
+  const events = (await installation.succeed(['backup', 'audit-log', `cluster/${cluster}`])).trim().split('\n');
+  expect([events[0], events.at(-1)].map((line) => JSON.parse(line ?? ''))).toMatchObject([{ kind: 'Event' }, { kind: 'Event' }]);
 });
 
 async function versions(kubectl: Kubectl): Promise<readonly string[]> {
