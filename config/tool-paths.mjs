@@ -25,14 +25,6 @@ export function slipwayHome(env = process.env) {
 }
 
 /**
- * Returns the folder in which workers keep a copy of the store before they migrate it.
- * @param {string} home
- */
-export function storeCopies(home) {
-  return join(home, 'store-copies');
-}
-
-/**
  * Returns the file with which the owner's commands, workers and Temporal's CLI connect to a closed installation.
  * @param {NodeJS.ProcessEnv} [env]
  */

@@ -1,18 +1,14 @@
-import { rename, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import { Runtime } from '@temporalio/worker';
-import type { Store, StoreValues } from '../activities/seams/store.ts';
-import { copyStore } from '../activities/store/copy-store.ts';
+import type { Store } from '../activities/seams/store.ts';
 import { migrateStore } from '../activities/store/migrate-store.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
-import { storeCopies } from '../config/tool-paths.mjs';
 import { hasPolledLately } from '../domain/state/serving-host.ts';
 import { storedVersion } from '../stored/migrate.ts';
 import { workflowGeneration } from '../workflows/contracts/contracts.ts';
-import { openValues } from './open-store.ts';
+import { keepCopy, passKeyToCopies } from './store-copies.ts';
 
 export class OlderWorkerError extends Error {
   override readonly name = 'OlderWorkerError';
@@ -22,7 +18,10 @@ type Poller = Parameters<typeof hasPolledLately>[0] & { readonly identity?: stri
 
 type Deps = { readonly client: Client; readonly store: Store; readonly box: SecretBox; readonly location: string; readonly home: string };
 
-/** Migrates the worker's store if an older version has written it. @throws OlderWorkerError */
+/**
+ * Migrates the worker's store if an older version has written it, and keeps the copies from before under the store's key.
+ * @throws OlderWorkerError, StoreCopyError
+ */
 export async function migrateOwnStore({ client, store, box, location, home }: Deps): Promise<void> {
   const { logger } = Runtime.instance();
   const { namespace } = client.options;
@@ -33,32 +32,18 @@ export async function migrateOwnStore({ client, store, box, location, home }: De
     location,
     assertAlone: () => untilOlderWorkersStop(listPollers),
     async keepCopy(values, version) {
-      const copy = await keepCopy({ values, shown: location }, { folder: storeCopies(home), version });
+      const copy = await keepCopy({ values, shown: location }, { home, version });
       logger.info('the store was copied before its migration', { copy });
       return copy;
     },
   });
+  // The key may have been changed on another computer, or its change was interrupted.
+  await passKeyToCopies(store, box, home).catch((error: unknown) =>
+    logger.warn('a copy of the store still has a former key', { reason: String(error) }),
+  );
   if (migrated === undefined) return;
   logger.info('the store was migrated', { from: migrated.from, to: storedVersion });
   for (const { name, problem } of migrated.damaged) logger.warn('a damaged value was not migrated', { key: name, reason: problem });
-}
-
-/** Copies a store into a new directory below `folder`, which gets its name only when the copy is complete. */
-export async function keepCopy(
-  source: { readonly values: StoreValues; readonly shown: string },
-  { folder, version }: { readonly folder: string; readonly version: number },
-): Promise<string> {
-  const now = new Date();
-  const partial = join(folder, '.partial');
-  const path = join(folder, `version-${version}-${now.toISOString().replaceAll(/[-:]/g, '')}`);
-  await rm(partial, { recursive: true, force: true });
-  const openPartial = async () => ({
-    values: await openValues({ kind: 'directory', path: partial, shown: partial }, { create: true }),
-    shown: path,
-  });
-  await copyStore(source, openPartial, now.getTime());
-  await rename(partial, path);
-  return path;
 }
 
 /**

@@ -1,8 +1,11 @@
 import { copyStore } from '../activities/store/copy-store.ts';
 import { StoreCopyError } from '../activities/store/errors.ts';
 import { createKeyFile } from '../activities/store/store-key.ts';
+import { unlockStore } from '../activities/store/unlock-store.ts';
 import type { StoreAddress } from '../api/store-address.ts';
 import type { StoreToolAnswer, StoreToolRequest } from '../api/store-tool.ts';
+import { slipwayHome } from '../config/tool-paths.mjs';
+import { passKeyToCopies } from './store-copies.ts';
 import { openValues } from './open-store.ts';
 import { readWorkerConfig } from './config.ts';
 import { changeOwnKey, changeStoreKey } from '../activities/store/change-store-key.ts';
@@ -32,14 +35,16 @@ async function answer(request: StoreToolRequest): Promise<StoreToolAnswer> {
 async function changeKey(given: string | undefined): Promise<StoreToolAnswer> {
   const { store, storeKey } = readWorkerConfig(process.env);
   const { values } = await open(store, { create: false });
-  if (given !== undefined) return { kind: 'changed', ...(await changeStoreKey(values, storeKey, given)), path: given };
-  if (storeKey.kind !== 'file' || !storeKey.create) {
+  const path = given ?? (storeKey.kind === 'file' && storeKey.create ? storeKey.path : undefined);
+  if (path === undefined) {
     return {
       kind: 'refused',
       message: 'you supply the key yourself, so make the new one with "slipway store key generate", and pass it with -f',
     };
   }
-  return { kind: 'changed', ...(await changeOwnKey(values, storeKey.path)), path: storeKey.path };
+  const change = await (given === undefined ? changeOwnKey(values, path) : changeStoreKey(values, storeKey, path));
+  await passKeyToCopies(values, await unlockStore(values, { kind: 'file', path, create: false }), slipwayHome());
+  return { kind: 'changed', ...change, path };
 }
 
 async function open(address: StoreAddress, options: { readonly create: boolean }) {

@@ -1,13 +1,24 @@
 import { rename } from 'node:fs/promises';
+import { identitySchema } from '../../stored/schemas/store.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
 import type { StoreValues } from '../seams/store.ts';
 import { ifExists } from './atomic-files.ts';
 import { StoreKeyFileError } from './errors.ts';
 import { type KeySource, readKey } from './key-source.ts';
-import { keyIdOf } from './secret-box.ts';
+import { keyIdOf, type SecretBox } from './secret-box.ts';
+import { IDENTITY_KEY } from './store-identity.ts';
 import { createKeyFile, readKeyFile } from './store-key.ts';
-import { readEach } from './store-json.ts';
-import { isKeyOfStore, readFormerKeys, registerKey, unlockStore } from './unlock-store.ts';
+import { readEach, readJson } from './store-json.ts';
+import {
+  decodeFormerKeys,
+  formerKeysOf,
+  isKeyOfStore,
+  readFormerKeys,
+  readKeyMark,
+  registerKey,
+  saveKeyMark,
+  unlockStore,
+} from './unlock-store.ts';
 
 /** `count`: secrets that were encrypted again. `damaged`: store keys of those that no key opens, which stay as they are. */
 type KeyChange = { readonly count: number; readonly damaged: readonly string[] };
@@ -28,10 +39,31 @@ export async function changeStoreKey(store: StoreValues, source: KeySource, file
     await registerKey(store, key, former);
   }
   const box = await unlockStore(store, { kind: 'file', path: file, create: false });
-  const formerIds = new Set<string | undefined>((await readFormerKeys(store, key)).map(({ keyId }) => keyId));
+  const formerIds = new Set((await readFormerKeys(store, key)).map(({ keyId }) => keyId));
+  return encryptAgain(store, box, (keyId) => formerIds.has(keyId));
+}
+
+/**
+ * Gives a copy of the store the key that the store has now, so that no former key opens it. Leaves the copy of another store alone.
+ * The key's mark is written last, so a second run finishes an interrupted one.
+ * @param box the box of `store`
+ */
+export async function passKeyOn(store: StoreValues, box: SecretBox, copy: StoreValues): Promise<void> {
+  const idOf = async (each: StoreValues) => (await readJson(each, IDENTITY_KEY, identitySchema))?.id;
+  const [mark, ofCopy] = await Promise.all([readKeyMark(store), readKeyMark(copy)]);
+  if (mark === undefined || mark.keyId === ofCopy?.keyId || (await idOf(store)) !== (await idOf(copy))) return;
+  // A store that was put back from before a change does not know the key of its copy.
+  const former = await store.get(formerKeysOf(mark));
+  if (former === undefined || !decodeFormerKeys(box, mark, former).some(({ keyId }) => keyId === ofCopy?.keyId)) return;
+  await encryptAgain(copy, box, (keyId) => keyId !== mark.keyId);
+  await saveKeyMark(copy, mark, former);
+}
+
+async function encryptAgain(store: StoreValues, box: SecretBox, isFormer: (keyId: string) => boolean): Promise<KeyChange> {
   const change = async (name: string): Promise<true | undefined> => {
     const value = await store.get(name);
-    if (value === undefined || !formerIds.has(keyIdOf(value))) return undefined;
+    const keyId = value && keyIdOf(value);
+    if (value === undefined || keyId === undefined || !isFormer(keyId)) return undefined;
     await store.put(name, box.encrypt(box.decrypt(value, name), name));
     return true;
   };

@@ -10,13 +10,15 @@ import { createKeyFile, decodeKey, encodeKey, type StoreKey } from './store-key.
 
 const MARK_KEY = 'key-id.json';
 
+type KeyMark = z.infer<typeof keyMarkSchema>;
+
 /**
  * Loads the store's encryption key and returns a SecretBox. Refuses a key other than the one that the first worker registered, because
  * other workers could not decrypt the data. Generates a key only for a store without a registered key and without secrets.
  * @throws StoreKeyFileError
  */
 export async function unlockStore(store: StoreValues, source: KeySource): Promise<SecretBox> {
-  const recorded = await readJson(store, MARK_KEY, keyMarkSchema);
+  const recorded = await readKeyMark(store);
   // A store of an earlier release does not record the ID of its encryption key, but each of its encrypted secrets contains that ID.
   const secrets = recorded === undefined ? await sampleSecrets(store) : new Map<string, Samples>();
   const knownIds = recorded === undefined ? [...secrets.keys()] : [recorded.keyId];
@@ -33,7 +35,7 @@ export async function unlockStore(store: StoreValues, source: KeySource): Promis
 
   if (secrets.size > 0 && !opensAny(box, secrets.get(key.keyId) ?? [])) throw other(knownIds);
   if (recorded === undefined) await store.createIfAbsent(MARK_KEY, encodeJson(own));
-  const mark = recorded ?? (await readJson(store, MARK_KEY, keyMarkSchema)) ?? own;
+  const mark = recorded ?? (await readKeyMark(store)) ?? own;
   if (mark.fingerprint === own.fingerprint) return createChangedBox(key, await readFormerKeys(store, key));
   if (mark.keyId !== key.keyId && (await store.get(formerKeysOf(mark))) !== undefined) {
     throw new StoreKeyFileError(
@@ -48,30 +50,43 @@ export async function unlockStore(store: StoreValues, source: KeySource): Promis
   throw refusal([mark.keyId], `${describeSource(source)} does not exist`);
 }
 
-function markOf(key: StoreKey): z.infer<typeof keyMarkSchema> {
+export function readKeyMark(store: StoreValues): Promise<KeyMark | undefined> {
+  return readJson(store, MARK_KEY, keyMarkSchema);
+}
+
+function markOf(key: StoreKey): KeyMark {
   const box = createSecretBox(key);
   return { keyId: key.keyId, fingerprint: box.fingerprint(`key ${key.keyId} ${box.publicKey}`) };
 }
 
 export async function isKeyOfStore(store: StoreValues, key: StoreKey): Promise<boolean> {
-  return (await readJson(store, MARK_KEY, keyMarkSchema))?.fingerprint === markOf(key).fingerprint;
+  return (await readKeyMark(store))?.fingerprint === markOf(key).fingerprint;
 }
 
 /** Makes `key` the store's key, and saves the keys before it under it. */
 export async function registerKey(store: StoreValues, key: StoreKey, former: readonly StoreKey[]): Promise<void> {
-  await store.put(formerKeysOf(key), createSecretBox(key).encrypt(former.map(encodeKey).join('\n'), formerKeysOf(key)));
-  await store.put(MARK_KEY, encodeJson(markOf(key)));
+  await saveKeyMark(store, markOf(key), createSecretBox(key).encrypt(former.map(encodeKey).join('\n'), formerKeysOf(key)));
+}
+
+/** @param former the keys before that of `mark`, encrypted with it */
+export async function saveKeyMark(store: StoreValues, mark: KeyMark, former: Uint8Array): Promise<void> {
+  await store.put(formerKeysOf(mark), former);
+  await store.put(MARK_KEY, encodeJson(mark));
 }
 
 /** Returns the keys that the store had before `key`, oldest first. */
 export async function readFormerKeys(store: StoreValues, key: StoreKey): Promise<readonly StoreKey[]> {
+  const value = await store.get(formerKeysOf(key));
+  return value === undefined ? [] : decodeFormerKeys(createSecretBox(key), key, value);
+}
+
+export function decodeFormerKeys(box: SecretBox, key: Pick<StoreKey, 'keyId'>, value: Uint8Array): readonly StoreKey[] {
   const name = formerKeysOf(key);
-  const value = await store.get(name);
-  const lines = value === undefined ? [] : createSecretBox(key).decrypt(value, name).toString().split('\n');
+  const lines = box.decrypt(value, name).toString().split('\n');
   return lines.map((line) => decodeKey(`the secret ${name}`, line));
 }
 
-const formerKeysOf = ({ keyId }: Pick<StoreKey, 'keyId'>): string => `former-keys/${keyId}`;
+export const formerKeysOf = ({ keyId }: Pick<StoreKey, 'keyId'>): string => `former-keys/${keyId}`;
 
 function refusal(keyIds: readonly string[], found: string): StoreKeyFileError {
   if (keyIds.length === 0) {

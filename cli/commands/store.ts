@@ -45,7 +45,7 @@ export function register(command: Command): void {
   key
     .command('change')
     .summary("encrypt the store's secrets with another key")
-    .description("Encrypts the store's secrets with a new key. Stop all its workers first. Earlier copies of the store keep the old key.")
+    .description("Encrypts the store's secrets with a new key. Stop all its workers first. Copies that you have made keep the old key.")
     .option('-f, --file <file>', 'a key from "generate", if you supply the key yourself (default: a new one in SLIPWAY_HOME)')
     .action(changeKey);
 }

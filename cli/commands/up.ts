@@ -9,12 +9,12 @@ import { defaultSimulatorSpeed, ensureSimulator, hasSavedClusters } from '../../
 import { prepareNamespace } from '../../client/temporal/prepare-namespace.ts';
 import { isConfigured, resolveTarget } from '../../client/temporal/target.ts';
 import { slipwayVersion } from '../../client/version.ts';
+import { listStoreCopies } from '../../config/store-copies.mjs';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { otherEngineHere } from '../local/other-engine.ts';
 import { parsePort, rememberedPorts } from '../local/ports.ts';
 import { useSavedVariables } from '../local/saved-variables.ts';
 import { ensureTemporalServer } from '../local/temporal-server.ts';
-import { listStoreCopies } from '../local/store-copies.ts';
 import { ensureWorker } from '../local/worker.ts';
 import { renderNext } from '../render/next.ts';
 import { installService, startService } from '../service/control-service.ts';
@@ -92,11 +92,11 @@ export async function bringUp(flags: UpFlags, { usesDocker = true, mayCompile = 
   prepareHome(home);
   await chooseClosing(home, flags, { mayCompile });
   const isService = flags.service === true || isInstalled(home);
-  const copies = listStoreCopies(home);
+  const copies = listStoreCopies(home.root);
   const starting = isService ? startThroughService(home, flags) : startProcesses(home, flags, { usesDocker });
   // Also after a failed start, when the user needs the copy most.
   const running = await starting.finally(() => {
-    for (const copy of listStoreCopies(home).filter((each) => !copies.includes(each))) {
+    for (const copy of listStoreCopies(home.root).filter((each) => !copies.includes(each))) {
       writeSuccess(`the store from before this version's migration is kept in ${copy}`);
     }
   });

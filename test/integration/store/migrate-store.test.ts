@@ -11,7 +11,7 @@ import { unlockStore } from '../../../activities/store/unlock-store.ts';
 import { parseStoreAddress } from '../../../api/store-address.ts';
 import { documents, kindAt } from '../../../stored/documents.ts';
 import { storedVersion } from '../../../stored/migrate.ts';
-import { keepCopy } from '../../../workers/migration.ts';
+import { keepCopy } from '../../../workers/store-copies.ts';
 import { openValues } from '../../../workers/open-store.ts';
 import { unpackReleasedHome } from '../../e2e/harness/released-home.ts';
 import { scratchOfTest } from '../../scratch.ts';
@@ -103,9 +103,9 @@ describe.each([
     const { home, store, box, deps, contentOf, recordKeys } = await openReleased(await newPlace());
     const [damagedKey = ''] = recordKeys;
     await store.put(damagedKey, encodeJson({ schemaVersion: 1, machines: 'none' }));
-    const [before, folder] = [await contentOf(), join(home, 'copies')];
+    const [before, folder] = [await contentOf(), join(home, 'store-copies')];
     const { copy = '', damaged } =
-      (await migrateStore({ ...deps, keepCopy: (values, version) => keepCopy({ values, shown: 'here' }, { folder, version }) })) ?? {};
+      (await migrateStore({ ...deps, keepCopy: (values, version) => keepCopy({ values, shown: 'here' }, { home, version }) })) ?? {};
     expect(await readdir(folder)).toEqual([basename(copy)]);
     expect(await contentOf(await openFileStore(copy))).toEqual(before);
     expect(damaged?.map(({ name }) => name)).toEqual([damagedKey]);
