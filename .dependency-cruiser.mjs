@@ -7,6 +7,9 @@ const only = (folder, allowed) => ({
   path: `^(?!${[folder, ...allowed].join('|')})(api|domain|stored|workflows|activities|simulator|workers|provisioners|cli|client|config|setup|test|bench)/`,
 });
 
+/** The files of config/ that send requests and run programs. */
+const plumbing = 'config/(http|proxy|run-program)\\.mjs';
+
 const packagesBut = (allowed) => ({ path: `node_modules/(?!(${allowed.join('|')})/)` });
 
 /** The folders of activities/, from below. Each may import only those before it. CONTRIBUTING.md draws the same order. */
@@ -77,7 +80,7 @@ export default {
       'activities-see-domain',
       'Activities do not depend on the workflows that call them.',
       { path: '^activities/' },
-      only('activities/', ['stored/', 'domain/', 'api/', 'simulator/protocol\\.ts']),
+      only('activities/', ['stored/', 'domain/', 'api/', plumbing, 'simulator/protocol\\.ts']),
     ),
     ...orderOfActivities,
     forbid(
@@ -113,13 +116,19 @@ export default {
       'provisioners-stand-alone',
       'A provisioner knows only the protocol.',
       { path: '^provisioners/' },
-      only('provisioners/', ['api/']),
+      only('provisioners/', ['api/', plumbing]),
     ),
     forbid(
       'workers-do-not-see-cli',
       'A worker runs without a terminal.',
       { path: '^workers/' },
       { path: '^(cli|client|setup|test|bench)/' },
+    ),
+    forbid(
+      'execa-stays-in-one-file',
+      'Its errors quote arguments and output, which may be secret.',
+      { pathNot: '^config/run-program\\.mjs$' },
+      { path: 'node_modules/execa/' },
     ),
     forbid('config-sees-api', 'The CLI, the worker and set-up all read it.', { path: '^config/' }, only('config/', ['api/'])),
     forbid(
@@ -138,7 +147,7 @@ export default {
       'api-has-few-packages',
       'Reading and checking text needs no more.',
       { path: '^api/' },
-      packagesBut(['yaml', 'zod', 'ipaddr.js', '@marcbachmann/cel-js', 'ajv', 're2js']),
+      packagesBut(['yaml', 'zod', 'ipaddr.js', '@marcbachmann/cel-js', 'ajv', 're2js', 'croner']),
     ),
     forbid(
       'domain-has-few-packages',

@@ -3,7 +3,7 @@ import { afterAll, afterEach } from 'vitest';
 // The store drops a field that its schema does not know, with the warning of activities/store/documents.ts. No test may cause one.
 const warnings: string[] = [];
 const collect = (warning: Error): void => {
-  if ('code' in warning && warning.code === 'SLIPWAY_UNKNOWN_FIELDS') warnings.push(warning.message);
+  if ('code' in warning && warning.code === 'UNKNOWN_STORED_FIELDS') warnings.push(warning.message);
 };
 
 process.on('warning', collect);

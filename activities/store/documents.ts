@@ -11,7 +11,7 @@ import { clusterKey, isUid } from './store-keys.ts';
 type Reader = Pick<Store, 'get' | 'list'>;
 
 /** Code of the process warning about fields that were dropped. Tests fail on it (test/no-unknown-fields.ts). */
-const UNKNOWN_FIELDS = 'SLIPWAY_UNKNOWN_FIELDS';
+const UNKNOWN_FIELDS = 'UNKNOWN_STORED_FIELDS';
 
 /** Returns the value as it is stored, without its version. @throws DocumentError */
 export function checkDocument<Each extends Kind>(kind: Each, value: Document<Each>): Document<Each> {

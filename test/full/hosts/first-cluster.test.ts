@@ -92,7 +92,7 @@ beforeAll(async () => {
   lab = await startHomeLab(folder, { count: 3, label: 'guide', shared });
   computer = host(0);
   for (const name of [host(0), host(1)]) {
-    await readInside(name, 'chown lender /opt/cache; apt-get update && apt-get install --yes --no-install-recommends libpam-systemd');
+    await readInside(name, 'chown lender /opt/cache; apt-get update && apt-get install --yes --no-install-recommends libatomic1 libpam-systemd');
     await readInside(name, 'systemctl unmask systemd-logind && systemctl start dbus systemd-logind && loginctl enable-linger lender');
   }
   await nameHosts(lab.hosts.map(({ address }) => address));
