@@ -36,7 +36,7 @@ beforeAll(async () => {
   lab = await startTestHosts({ count: 1, label: 'slipway-service', shared });
   computer = lab.hosts[0]?.name ?? '';
   await asRoot(`cp -a /opt/packed ${shellWord(`/opt/${odd}`)}; chmod 755 /root; chown lender /opt/cache`);
-  await install('libpam-systemd');
+  await install('libatomic1 libpam-systemd');
   await asRoot('systemctl unmask systemd-logind && systemctl start dbus systemd-logind');
 });
 

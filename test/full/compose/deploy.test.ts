@@ -42,6 +42,7 @@ test('systemd runs two workers of the installed package, and restarts one that i
     `package=$(cd "$DEPLOY/.."; npm pack --silent --pack-destination "$2" | tail -n 1)
     npm install --no-audit --no-fund --prefix "$2/slipway" "$2/$package"
     docker cp "$2/slipway" "$1:/opt"; docker cp "$3" "$1:/usr/local/bin"; docker cp "$4" "$1:/usr/local/bin/node"
+    docker cp --follow-link "$(ldd "$4" | awk '/libatomic/ { print $3 }')" "$1:/usr/lib/libatomic.so.1"
     docker cp "$DEPLOY/slipway-worker@.service" "$1:/etc/systemd/system"`,
     host,
     scratchOfTest(),

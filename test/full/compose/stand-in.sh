@@ -68,6 +68,7 @@ SCRIPT
     ;;
   node:*)
     programs "$NODE"
+    install -D --target-directory="$root/usr/lib" "$(ldd "$NODE" | awk '/libatomic/ { print $3 }')"
     copy "$(dirname "$(realpath "$(command -v npm)")")/.." /usr/local/lib/npm
     script /usr/local/bin/npm <<<'exec node /usr/local/lib/npm/bin/npm-cli.js "$@"'
     # The build installs from this host's npm cache, which `npm ci` has filled.

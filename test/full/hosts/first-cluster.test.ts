@@ -77,8 +77,8 @@ async function expectWhole(label: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  // The hosts mount this computer's cache read-only, so the software file must exist before they start.
-  const failure = await setUp(['--only', 'hosts', '--kubernetes-version', releaseBefore]);
+  // The hosts mount this computer's cache read-only, so the software file and Temporal's server must exist before they start.
+  const failure = await setUp(['--only', 'hosts', '--only', 'server', '--kubernetes-version', releaseBefore]);
   if (failure !== undefined) throw new Error(failure);
   const cached = (await readdir(cacheDir())).filter((name) => !/^(\.|logs|node-compile-cache)/.test(name));
   // The CLI and the worker write with umask 077, so the guide's user could not read their files.
@@ -92,7 +92,10 @@ beforeAll(async () => {
   lab = await startHomeLab(folder, { count: 3, label: 'guide', shared });
   computer = host(0);
   for (const name of [host(0), host(1)]) {
-    await readInside(name, 'chown lender /opt/cache; apt-get update && apt-get install --yes --no-install-recommends libatomic1 libpam-systemd');
+    await readInside(
+      name,
+      'chown lender /opt/cache; apt-get update && apt-get install --yes --no-install-recommends libatomic1 libpam-systemd',
+    );
     await readInside(name, 'systemctl unmask systemd-logind && systemctl start dbus systemd-logind && loginctl enable-linger lender');
   }
   await nameHosts(lab.hosts.map(({ address }) => address));

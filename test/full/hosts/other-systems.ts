@@ -6,7 +6,7 @@ import { docker } from '../../e2e/harness/docker.ts';
 import { note } from '../../e2e/harness/note.ts';
 
 const packages = [
-  'systemd,systemd-sysv,dbus,openssh-server,sudo,ca-certificates,procps,iproute2,iptables,nftables,curl',
+  'systemd,systemd-sysv,dbus,openssh-server,sudo,ca-certificates,procps,iproute2,iptables,nftables,curl,libatomic1',
   'dnf,zypper,rpm,createrepo-c,firewalld,rust-coreutils,sudo-rs',
 ].join(',');
 
