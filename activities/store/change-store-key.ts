@@ -49,7 +49,6 @@ export async function changeStoreKey(store: StoreValues, source: KeySource, file
  * @param box the box of `store`
  */
 export async function passKeyOn(store: StoreValues, box: SecretBox, copy: StoreValues): Promise<void> {
-  const idOf = async (each: StoreValues) => (await readJson(each, IDENTITY_KEY, identitySchema))?.id;
   const [mark, ofCopy] = await Promise.all([readKeyMark(store), readKeyMark(copy)]);
   if (mark === undefined || mark.keyId === ofCopy?.keyId || (await idOf(store)) !== (await idOf(copy))) return;
   // A store that was put back from before a change does not know the key of its copy.
@@ -58,6 +57,8 @@ export async function passKeyOn(store: StoreValues, box: SecretBox, copy: StoreV
   await encryptAgain(copy, box, (keyId) => keyId !== mark.keyId);
   await saveKeyMark(copy, mark, former);
 }
+
+const idOf = async (store: StoreValues) => (await readJson(store, IDENTITY_KEY, identitySchema))?.id;
 
 async function encryptAgain(store: StoreValues, box: SecretBox, isFormer: (keyId: string) => boolean): Promise<KeyChange> {
   const change = async (name: string): Promise<true | undefined> => {
