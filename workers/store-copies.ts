@@ -38,5 +38,5 @@ export async function keepCopy(
 
 /** Encrypts the secrets in `store-copies/` with the key that the store has now. */
 export async function passKeyToCopies(store: StoreValues, box: SecretBox, home: string): Promise<void> {
-  for (const path of listStoreCopies(home)) await passKeyOn(store, box, await openFileValues(path, { create: false }));
+  for (const path of listStoreCopies(home)) await passKeyOn(store, box, await openFileValues(path, { create: true }));
 }

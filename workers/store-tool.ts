@@ -1,5 +1,6 @@
 import { copyStore } from '../activities/store/copy-store.ts';
 import { StoreCopyError } from '../activities/store/errors.ts';
+import { IDENTITY_KEY } from '../activities/store/store-identity.ts';
 import { createKeyFile } from '../activities/store/store-key.ts';
 import { unlockStore } from '../activities/store/unlock-store.ts';
 import type { StoreAddress } from '../api/store-address.ts';
@@ -34,7 +35,10 @@ async function answer(request: StoreToolRequest): Promise<StoreToolAnswer> {
 
 async function changeKey(given: string | undefined): Promise<StoreToolAnswer> {
   const { store, storeKey } = readWorkerConfig(process.env);
-  const { values } = await open(store, { create: false });
+  const found = await open(store, { create: false });
+  if ((await found.values.get(IDENTITY_KEY)) === undefined) return { kind: 'refused', message: `there is no store in ${store.shown}` };
+  // A store that was put back from an archive may lack the empty folder that writes need.
+  const { values } = await open(store, { create: true });
   const path = given ?? (storeKey.kind === 'file' && storeKey.create ? storeKey.path : undefined);
   if (path === undefined) {
     return {

@@ -1,4 +1,4 @@
-import { copyFile, readdir, writeFile } from 'node:fs/promises';
+import { copyFile, readdir, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { StoreValues } from '../../../activities/seams/store.ts';
@@ -30,7 +30,10 @@ async function keyIdsIn(values: StoreValues): Promise<ReadonlySet<string | undef
 
 test('after a change of the key, only the new one opens the copy from before a migration', async () => {
   const { home, store, key, copyOf, read } = await installation();
-  const copy = await openFileStore(await copyOf(store));
+  const path = await copyOf(store);
+  const copy = await openFileStore(path);
+  // Some archives leave out empty folders.
+  for (const each of [path, join(home, 'store')]) await rmdir(join(each, 'tmp'));
   vi.stubEnv('SLIPWAY_HOME', home);
   onTestFinished(() => void vi.unstubAllEnvs());
   await runStoreTool({ kind: 'changeKey' }, 'nothing is lost');
