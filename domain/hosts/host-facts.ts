@@ -93,7 +93,7 @@ export function parseHostFacts(
 ): HostFacts | undefined {
   const all = readNamedValues(stdout);
   const text = (name: string): string => all(name)[0] ?? '';
-  const mebibytes = (name: string): number => Math.floor(Number(text(name)) / 1024);
+  const mebibytes = (name: string): number => Math.floor(Number(text(name)) / 1024) || 0;
   const clock = Math.round(Number(text('clock')) * 1000);
   if (!(clock > 0)) return undefined;
   const [id, version] = [text('system-id').toLowerCase(), text('system-version')];

@@ -15,7 +15,13 @@ function apiWith(objects: readonly { readonly kind: string }[], nodeCount = 0) {
     },
     async readNodes() {
       listed.push('Node');
-      return Array.from({ length: nodeCount }, (_, index) => ({ name: `w-${index}`, labels: {}, conditions: [] }));
+      return Array.from({ length: nodeCount }, (_, index) => ({
+        name: `w-${index}`,
+        labels: {},
+        annotations: {},
+        taints: [],
+        conditions: [],
+      }));
     },
   };
   return { workload, listed };
