@@ -21,14 +21,14 @@ export function withEarlierTemplate(
   if (owner === undefined) return keepProtection(keepSchedule(earlier, current), current);
   if (owner.role === 'control-plane') {
     if (earlier.controlPlane.name !== owner.name) return undefined;
-    return { ...current, controlPlane: keeping(earlier.controlPlane, current.controlPlane, ofControlPlane) };
+    return keepProtection({ ...current, controlPlane: keeping(earlier.controlPlane, current.controlPlane, ofControlPlane) }, current);
   }
   const before = earlier.machineDeployments.find(({ name }) => name === owner.name);
   if (before === undefined) return undefined;
   const machineDeployments = current.machineDeployments.map((deployment) =>
     deployment.name === owner.name ? keeping(before, deployment, ofDeployment) : deployment,
   );
-  return { ...current, machineDeployments };
+  return keepProtection({ ...current, machineDeployments }, current);
 }
 
 /** Returns a copy of `earlier` in which the listed fields have their values from `current`. */

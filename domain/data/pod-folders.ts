@@ -20,7 +20,7 @@ export type PodWithFolders = {
 
 /** Folders through which a Pod reaches its Node's system, and in which it keeps nothing. */
 const ofSystem =
-  /^\/(bin|boot|dev|etc|lib|lib64|proc|run|sbin|sys|tmp|usr|opt\/cni|var\/(cache|log|run|tmp)|var\/lib\/(calico|cni|containerd|docker|kubelet))?(\/|$)/;
+  /^\/(bin|boot|dev|etc|lib|lib64|proc|run|sbin|sys|tmp|usr(?!\/(local|share)\/(?!s?bin|lib|ca-cert|zoneinfo))|opt\/cni|var\/(cache|log|run|tmp)|var\/lib\/(calico|cni|containerd|docker|kubelet))?(\/|$)/;
 
 /** Returns the folders of its Node that a Pod mounts by `hostPath` and may write to. A DaemonSet's or static Pod has them on every Node. */
 export function foldersOf({ metadata, spec = {}, status }: PodWithFolders): readonly HeldData[] {

@@ -11,13 +11,14 @@ const pod = (path: string, { readOnly = false, type = '', ...metadata } = {}): P
 });
 const ownedBy = (kind: string): PodWithFolders => ({ ...pod('/data'), metadata: { ownerReferences: [{ kind }] } });
 
-test.each(['/data', '/var/lib/rook', '/library', '/mnt/disk'])('a Pod that writes to %s holds its Node', (path) => {
+test.each(['/data', '/var/lib/rook', '/library', '/mnt/disk', '/usr/local/pgsql'])('a Pod that writes to %s holds its Node', (path) => {
   expect(foldersOf(pod(path))).toEqual([{ nodes: ['node-1'], claims: [`hostPath ${path} of Namespace shop`] }]);
 });
 
 test.each<readonly [string, PodWithFolders]>([
   ['only reads', pod('/data', { readOnly: true })],
   ['mounts the root', pod('/')],
+  ['mounts programs', pod('/usr/local/bin')],
   ['mounts logs', pod('/var/log/pods')],
   ['mounts a socket', pod('/srv/agent.sock', { type: 'Socket' })],
   ['belongs to a DaemonSet', ownedBy('DaemonSet')],

@@ -4,9 +4,10 @@ import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { annotate } from '../../../../domain/commands/annotate.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import { undo } from '../../../../domain/commands/undo.ts';
+import { withEarlierTemplate } from '../../../../domain/commands/undo-template.ts';
 import { keepProtection } from '../../../../domain/loss/keep-protection.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { mapOwners } from '../../../../domain/state/owner.ts';
+import { mapOwners, ownersIn, type Owner } from '../../../../domain/state/owner.ts';
 import { recovering, running } from '../recovery/recoveries.ts';
 import { accepted, desired, now } from '../support/clusters.ts';
 import { actor, applying } from '../support/commands.ts';
@@ -42,4 +43,11 @@ test('an earlier specification gives up no volumes that the owner now wants', ()
   const careless = mapOwners(desired(), (owner) => ({ ...owner, metadata: { labels: {}, annotations } }));
   expect(keepProtection(careless, desired()).machineDeployments[0]?.metadata?.annotations).toEqual({});
   expect(keepProtection(careless, careless)).toEqual(careless);
+});
+
+test.each<Owner | undefined>([undefined, ...ownersIn(desired())])('an undo of %j gives up no volumes by an earlier template', (owner) => {
+  const machineMetadata = { labels: {}, annotations: { [ALLOW_DATA_LOSS_ANNOTATION]: 'true' } };
+  const careless = mapOwners(desired(), (wanted) => ({ ...wanted, machineMetadata }));
+  expect(withEarlierTemplate(desired(), careless, owner)).toEqual(desired());
+  expect(withEarlierTemplate(careless, careless, owner)).toEqual(careless);
 });
