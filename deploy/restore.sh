@@ -10,7 +10,7 @@ for file in temporal.dump temporal_visibility.dump slipway.dump home.tar keys.ta
 done
 docker compose up --detach --wait postgresql
 used=$(docker compose exec -T postgresql psql --username=temporal --tuples-only --no-align postgres \
-  --command="select datname from pg_database where datname = 'temporal_visibility'")
+  --command="select datname from pg_database where datname in ('temporal_visibility', 'slipway')")
 if [ -n "$used" ]; then
   echo "PostgreSQL already holds an installation. Nothing was restored. To delete that installation: docker compose down --volumes" >&2
   exit 1
