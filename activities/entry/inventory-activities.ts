@@ -112,9 +112,15 @@ export function createInventoryActivities(deps: {
      * Removes a host from the inventory. If a provisioner created the machine, asks it to delete the machine, even one that is not in the
      * inventory.
      * @returns the name of the provisioner's pool, if there is one, and what has become of a login that Slipway has installed
-     * @throws HostNotFoundError, HostInUseError
+     * @throws HostNotFoundError, HostInUseError, PoolRefusedError
      */
-    async removeHost({ name }: { readonly name: string }): Promise<{ readonly pool?: string; readonly login?: 'removed' | 'left' }> {
+    async removeHost({
+      name,
+      allowDataLoss,
+    }: {
+      readonly name: string;
+      readonly allowDataLoss?: true;
+    }): Promise<{ readonly pool?: string; readonly login?: 'removed' | 'left' }> {
       const entry = (await inventory.list()).find(({ host }) => host.name === name);
       if (entry?.host.ordered !== undefined) {
         if (stateOfHost(entry).state === 'being removed') return { pool: entry.host.pool };
@@ -122,7 +128,7 @@ export function createInventoryActivities(deps: {
         await discardHost(inventory, name, 'a user has removed it');
         return { pool: entry.host.pool };
       }
-      const pool = entry === undefined ? await removeUnknown(inventory, name) : undefined;
+      const pool = entry === undefined ? await removeUnknown(inventory, name, allowDataLoss === true) : undefined;
       if (pool !== undefined) return { pool };
       const login = entry?.claim === undefined ? entry && (await removeLogin(runner, entry.host)) : undefined;
       await inventory.remove(name);

@@ -2,11 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { HostRequest } from '../../domain/hosts/choose-hosts.ts';
 import { decideSupply } from '../../domain/hosts/decide-orders.ts';
 import { findSpec, isLasting, removalOrder } from '../../domain/hosts/order.ts';
+import { findLosses } from '../../domain/loss/find-losses.ts';
+import { namesOf } from '../../domain/loss/loss.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { NoHostError } from './errors.ts';
 import type { Inventory } from './inventory.ts';
 import { setQuarantine } from './quarantine.ts';
-import { HostsOrderedError, NotProvisionedError } from './pool-errors.ts';
+import { HostsOrderedError, NotProvisionedError, PoolRefusedError } from './pool-errors.ts';
 
 /**
  * Checks that the inventory has a free host for each request. If not, orders the missing hosts from a provisioner and throws. A retry does
@@ -45,10 +47,16 @@ export async function discardHost(inventory: Inventory, name: string, reason: st
  * Asks a provisioner to delete an orphaned machine, which belongs to no cluster. Returns the name of the machine's pool, or undefined if
  * there is no such orphan.
  */
-export async function removeUnknown(inventory: Inventory, id: string): Promise<string | undefined> {
+export async function removeUnknown(inventory: Inventory, id: string, allowDataLoss: boolean): Promise<string | undefined> {
   for (const { name, listing } of await inventory.pools.list()) {
     const machine = listing?.unknown.find(({ order }) => order === id);
     if (machine === undefined) continue;
+    const losses = namesOf(findLosses({ action: 'delete unknown machine', machine: id }));
+    if (!allowDataLoss) {
+      throw new PoolRefusedError(
+        `Slipway cannot see what runs on an unknown machine, and ${losses.join(', ')} would be destroyed. Nothing was changed. To delete it anyway: slipway host remove ${id} --allow-data-loss`,
+      );
+    }
     await inventory.pools.ensureOrders(name, machine.cluster ?? { installation: '', name: '', uid: 'none' }, [removalOrder(id)]);
     return name;
   }

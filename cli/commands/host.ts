@@ -174,8 +174,9 @@ function registerUse(command: Command): void {
         'A machine that a provisioner created is deleted, even if it belongs to no cluster. pool/NAME removes an unused provisioner.',
     )
     .argument(...host)
+    .option(dataLossFlag[0], 'delete a machine in state "unknown", whose volumes Slipway cannot see')
     .option(...reasonFlag)
-    .action(async (name: string) => (await import('../hosts/change-host.ts')).removeHost(name));
+    .action(async (name: string, flags: DataLossFlags) => (await import('../hosts/change-host.ts')).removeHost(name, flags));
   command
     .command('forget')
     .summary('say that you have deleted all machines of a pool yourself')

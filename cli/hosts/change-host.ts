@@ -1,3 +1,4 @@
+import { defined } from '../../api/defined.ts';
 import { currentActor } from '../../client/actor.ts';
 import { ConflictError, NotFoundError } from '../../client/errors.ts';
 import { askInventory } from '../../client/hosts/ask-inventory.ts';
@@ -25,10 +26,10 @@ export async function uncordonHost(argument: string): Promise<void> {
   writeStory(`host ${name} is not cordoned any more`);
 }
 
-export async function removeHost(argument: string): Promise<void> {
+export async function removeHost(argument: string, { allowDataLoss }: DataLossFlags): Promise<void> {
   if (argument.startsWith('pool/')) return removePool(requireName(argument.slice('pool/'.length)));
   const name = parseHost(argument);
-  const { pool, login } = await withTemporal((session) => askInventory(session, 'removeHost', { name }));
+  const { pool, login } = await withTemporal((session) => askInventory(session, 'removeHost', { name, ...defined({ allowDataLoss }) }));
   if (pool !== undefined) {
     return writeStory(`the provisioner of pool ${pool} is deleting machine ${name}\n${renderNext(['slipway host list'])}`);
   }

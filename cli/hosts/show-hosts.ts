@@ -28,7 +28,7 @@ export async function listHosts(output: OutputFormat): Promise<void> {
   for (const problem of pools.flatMap(({ problems }) => problems)) writeStory(problem);
   if (others.some(({ state }) => state === 'unknown')) {
     writeStory(
-      `the machines in state "unknown" belong to no cluster, but your provider still charges for them\n${renderNext(['slipway host remove NAME'])}`,
+      `the machines in state "unknown" belong to no cluster, but your provider still charges for them\n${renderNext(['slipway host remove NAME --allow-data-loss'])}`,
     );
   }
 }

@@ -62,6 +62,7 @@ const byType: Readonly<Record<string, ErrorClass>> = {
   HostNotFound: NotFoundError,
   HostInUse: ConflictError,
   PoolInUse: ConflictError,
+  PoolRefused: ConflictError,
   HostAway: NoWorkerError,
   PkiUnreadable: ConflictError,
   VersionNotAvailable: VersionNotAvailableError,

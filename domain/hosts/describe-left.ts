@@ -15,7 +15,10 @@ export function describeLeft(
     const strays = (listing?.unknown ?? []).filter(({ order }) => isOrderOf(cluster, order) && !orders.some(({ id }) => id === order));
     const unseen = (gone?.orders ?? []).filter((id) => isOrderOf(cluster, id));
     return [
-      ...strays.map(({ order, id }) => `pool ${name} still has machine ${order} (ID ${id}); to delete it: slipway host remove ${order}`),
+      ...strays.map(
+        ({ order, id }) =>
+          `pool ${name} still has machine ${order} (ID ${id}); to delete it: slipway host remove ${order} --allow-data-loss`,
+      ),
       ...(unseen.length === 0
         ? []
         : [`pool ${name} has not found ${unseen.join(', ')}; check in the cloud that they, their network and their balancer are gone`]),

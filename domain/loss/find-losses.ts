@@ -11,6 +11,7 @@ export type Destruction =
   | ({ readonly action: 'remove Machine' } & MachineRemoval)
   | ({ readonly action: 'remove backups' } & BackupRemoval)
   | ({ readonly action: 'wipe host' } & HostWipe)
+  | { readonly action: 'delete unknown machine'; readonly machine: string }
   | ({ readonly action: 'recover' } & RecoveryRemovals)
   | ({ readonly action: 'write file' } & FileWrite)
   | ({ readonly action: 'delete cluster' } & ClusterDeletion);
@@ -24,6 +25,9 @@ export function findLosses(destruction: Destruction): readonly Loss[] {
       return lostWithBackups(destruction);
     case 'wipe host':
       return lostWithHost(destruction);
+    case 'delete unknown machine':
+      // Slipway has no login there, and the machine may be a Node that a restored store or an adoption has left out.
+      return [{ kind: 'data', name: `any volumes of machine ${destruction.machine}` }];
     case 'recover':
       return lostInRecovery(destruction);
     case 'write file':

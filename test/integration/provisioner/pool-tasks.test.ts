@@ -191,7 +191,8 @@ test("a provisioner's machine that belongs to no cluster is listed with its age,
   await cloud.write('machines/stray');
   await cloud.start();
   await expect.poll(cloud.view, patient).toMatchObject({ machines: [{ name: 'stray', state: 'unknown', since: '2026-01-02T03:04:05Z' }] });
-  expect(await cloud.run((activities) => activities.removeHost({ name: 'stray' }))).toEqual({ pool: 'cloud' });
+  await expect(cloud.run((activities) => activities.removeHost({ name: 'stray' }))).rejects.toThrow('stray --allow-data-loss');
+  expect(await cloud.run((activities) => activities.removeHost({ name: 'stray', allowDataLoss: true }))).toEqual({ pool: 'cloud' });
   await expect.poll(cloud.view, patient).toMatchObject({ machines: [] });
   expect(await cloud.machines()).toEqual([]);
 });

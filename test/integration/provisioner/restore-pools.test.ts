@@ -241,7 +241,7 @@ test('a recovery leaves the servers of another cluster with the same name alone,
   next.start();
   const listing = async () => (await next.inventory.pools.list())[0]?.listing;
   await expect.poll(listing, patient).toMatchObject({ unknown: [{ order: 'prod-late' }], missing: [] });
-  await next.run((activities) => activities.removeHost({ name: 'prod-late' }));
+  await next.run((activities) => activities.removeHost({ name: 'prod-late', allowDataLoss: true }));
   await expect.poll(cloud.servers, patient).toEqual(['prod-a', 'prod-namesake']);
 });
 
