@@ -32,7 +32,7 @@ const storing = { setupFiles: ['test/no-unknown-fields.ts'] };
 const isFull = process.env['SLIPWAY_TEST_FULL'] === '1';
 const full = isFull ? ['test/full/**/*.test.ts'] : [];
 /** These files mock Temporal's session, so they cannot share modules with other files. */
-const withOwnModules = ['host', 'apply-hosts', 'jump-host'].map((name) => `test/integration/cli/${name}.test.ts`);
+const withOwnModules = ['host', 'apply-hosts', 'jump-host', 'rotate-backup-key'].map((name) => `test/integration/cli/${name}.test.ts`);
 /** Workflow tests that only `npm run test:full` runs, because they are slow. */
 const slowWorkflowTests = ['test/workflow/full/**', 'test/workflow/fault-matrix/**'];
 const withTemporal = ['test/workflow/bundle-once.ts', 'test/workflow/one-server.ts'];

@@ -3,10 +3,14 @@ import type { RenderTemplates } from '../api/go-template.ts';
 import { describeOldNode } from '../api/node-version.mjs';
 import { describeProblem } from '../api/read/manifest-problem.ts';
 import { parseFiles } from '../api/read/parse-files.ts';
+import { needsBackups } from '../domain/backup/wanted-schedule.ts';
 import { currentOperation } from '../domain/state/cluster-state.ts';
 import type { Owner } from '../domain/state/owner.ts';
 import { viewCluster, viewOperation } from '../domain/status/cluster-view.ts';
 import { currentActor } from './actor.ts';
+import { prepareKeyFile } from './backup/key-folder.ts';
+import { fetchBackupReport } from './backup/request.ts';
+import { saveKeys } from './backup/save-keys.ts';
 import { fetchPlan } from './change/fetch-plan.ts';
 import { refuseDoubtfulRemovals } from './change/refuse-removals.ts';
 import { sealSecrets } from './change/seal-secrets.ts';
@@ -17,6 +21,7 @@ import { InvalidManifestError, NotFoundError, NotSupportedError, SetupError } fr
 import { isAtRest } from './follow/at-rest.ts';
 import { poll } from './follow/poll.ts';
 import { applyInventory } from './hosts/apply-inventory.ts';
+import { localHome } from './local/home.ts';
 import { spawnSetup } from './local/spawn-setup.ts';
 import type { Accepted, ApplyOptions, Slipway } from './slipway.d.ts';
 import { fetchCluster, findCluster } from './temporal/clusters.ts';
@@ -99,6 +104,7 @@ async function apply(session: TemporalSession, text: string, options: ApplyOptio
   // Checks a class's transition rules before the inventory changes. The result holds only for the revision that the plan saw.
   const plan = desired.transitionVariables && (await fetchPlan(session, { cluster: desired.name, command: 'apply', request }, onWarning));
   await applyInventory(session, manifest, { source, onWarning });
+  if (needsBackups(desired) && (await findCluster(session, desired.name)) === undefined) await settleBackups(session, options);
   const { warnings = [], ...accepted } = await sendApply(session, {
     ...request,
     ...(allowDataLoss === true && { allowDataLoss }),
@@ -108,4 +114,15 @@ async function apply(session: TemporalSession, text: string, options: ApplyOptio
   });
   for (const warning of warnings) onWarning?.(warning);
   return { cluster: manifest.cluster.name, ...accepted };
+}
+
+/** Hands the backup key over as `slipway apply` does. Only names the service, because a program may not run where the worker does. */
+async function settleBackups(session: TemporalSession, { onWarning }: ApplyOptions): Promise<void> {
+  const { clusters, isKeyExported } = await fetchBackupReport(session);
+  if (!isKeyExported) {
+    const filename = prepareKeyFile(localHome());
+    await saveKeys(session, filename);
+    onWarning?.(`the backup key was written to ${filename}; move it to another computer, because no backup opens without it`);
+  }
+  if (clusters === 0) onWarning?.('backups go on after a reboot only if Slipway starts at boot. To arrange that: slipway up --service');
 }

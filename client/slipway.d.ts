@@ -3,7 +3,10 @@ export function connect(): Promise<Slipway>;
 
 /** Methods reject with a `SlipwayError`. They ask nobody for confirmation. */
 export type Slipway = {
-  /** Applies the manifest of one cluster, given as YAML or JSON. Resolves when the cluster has accepted it. */
+  /**
+   * Applies the manifest of one cluster, given as YAML or JSON. Resolves when the cluster has accepted it. A new cluster on hosts or in a
+   * cloud writes the backup key to ~/slipway-backup-keys, unless it was exported before.
+   */
   apply(manifest: string, options?: ApplyOptions): Promise<Accepted>;
   /** Sets the replicas of a KubeadmControlPlane or MachineDeployment. Resolves when the cluster has accepted that. */
   scale(target: ScaleTarget, replicas: number, options?: Options): Promise<Accepted>;

@@ -1,23 +1,19 @@
 import { existsSync } from 'node:fs';
-import { z } from 'zod';
-import { currentActor } from '../../client/actor.ts';
+import { keyFolder, prepareKeyFile } from '../../client/backup/key-folder.ts';
 import { fetchKeys } from '../../client/backup/request.ts';
+import { saveKeys } from '../../client/backup/save-keys.ts';
 import { UsageError } from '../../client/errors.ts';
+import { localHome } from '../../client/local/home.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
-import { askSealed } from '../../client/temporal/sealed-answers.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { BackupKeyView } from '../../domain/backup/backup-view.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
-import { renderNext } from '../render/next.ts';
 import { renderColumns } from '../render/table.ts';
 import { writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
-
-const exported = z.object({ keys: z.array(z.object({ keyId: z.string() })) });
 
 /** @throws UsageError if the file exists */
 export async function exportKeys(filename: string): Promise<void> {
@@ -31,44 +27,31 @@ export async function exportKeys(filename: string): Promise<void> {
   await withTemporal((session) => writeKeys(session, filename));
 }
 
-/** Writes the backup keys to a new file. Marks them as exported only after the file is written. */
 export async function writeKeys(session: TemporalSession, filename: string): Promise<void> {
-  const text = await askSealed(session, {
-    type: 'exportBackupKeys',
-    idPrefix: 'installation/export-backup-keys',
-    context: 'backup-keys',
-    input: (recipient) => ({ recipient }),
-  });
-  const { keys } = exported.parse(JSON.parse(text));
-  writePrivateFile(filename, `${JSON.stringify(JSON.parse(text), undefined, 2)}\n`);
-  const input = { keyIds: keys.map(({ keyId }) => keyId), actor: currentActor() };
-  await runWorkflow(session, {
-    type: 'confirmBackupKeyExport',
-    idPrefix: 'installation/backup-key-exported',
-    input,
-    unchanged: `${filename} was written and is valid, but the installation could not record the export`,
-  });
-  const { keyIds } = input;
+  const keyIds = await saveKeys(session, filename);
   writeStory(`wrote ${filename} (mode 0600) with ${keyIds.length === 1 ? `key ${keyIds[0]}` : `keys ${keyIds.join(', ')}`}`);
   writeStory('Move the file to another computer. Together with a backup, it gives full access to the cluster.');
 }
 
+/** Hands the new key over at once, because retention soon deletes the scheduled backups that the owner's older key opens. */
 export async function rotateKey(flags: { readonly yes?: true }): Promise<void> {
+  const home = localHome();
   const agreed = await confirmOrRefuse({
     yes: flags.yes,
-    question: 'Encrypt new backups with a new key? You must export it afterwards.',
-    what: 'a new key must be exported, or new backups cannot be decrypted if this installation is lost',
+    question: `Encrypt new backups with a new key? It is written to ${keyFolder(home)}.`,
+    what: 'the key that you have would not open new backups',
   });
   if (!agreed) return writeStory('the backup key is unchanged');
-  const [current] = await withTemporal((session) =>
-    runWorkflow(session, {
+  await withTemporal(async (session) => {
+    const filename = prepareKeyFile(home);
+    const [current] = await runWorkflow(session, {
       type: 'rotateBackupKey',
       idPrefix: 'installation/rotate-backup-key',
       unchanged: 'the backup key is unchanged',
-    }),
-  );
-  writeStory(`new backups are encrypted with key ${current?.keyId ?? ''}; older ones still need the older key`);
-  writeStory(renderNext(['slipway backup key export -f FILE']));
+    });
+    writeStory(`new backups are encrypted with key ${current?.keyId ?? ''}; older ones still need the older key`);
+    await writeKeys(session, filename);
+  });
 }
 
 export async function listKeys(output: OutputFormat): Promise<void> {

@@ -1,10 +1,10 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { keyFolder, prepareKeyFile } from '../../client/backup/key-folder.ts';
 import { fetchBackupReport } from '../../client/backup/request.ts';
 import { CliError, onlyFor } from '../../client/errors.ts';
 import { localHome, type LocalHome } from '../../client/local/home.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { needsBackups } from '../../domain/backup/wanted-schedule.ts';
-import { keyFolder, prepareKeyFile } from '../backup/key-folder.ts';
 import { writeKeys } from '../backup/keys.ts';
 import { findServiceObstacle, installService } from '../service/control-service.ts';
 import { isInstalled, serviceManager } from '../service/service-manager.ts';

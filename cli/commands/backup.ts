@@ -162,7 +162,7 @@ function registerKey(command: Command): void {
     .command('rotate')
     .summary('encrypt new backups with a new key')
     .description(
-      'Creates a new key that encrypts all further backups. Older backups still need the older key. Export the keys again afterwards.',
+      'Creates a new key that encrypts all further backups, and writes all keys to ~/slipway-backup-keys. Older backups need the older key.',
     )
     .option('-y, --yes', 'do not ask for confirmation')
     .option(...reasonFlag)

@@ -1,4 +1,5 @@
 import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { currentCaller } from '../../client/actor.ts';
 import { startSimulatorFor } from '../../client/change/start-simulator.ts';
 import { NotFoundError, onlyFor, UsageError } from '../../client/errors.ts';
@@ -6,8 +7,10 @@ import { fetchFleet, sendToFleet } from '../../client/fleet/ask-fleet.ts';
 import { planInventory } from '../../client/hosts/plan-inventory.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
+import { needsBackups } from '../../domain/backup/wanted-schedule.ts';
 import type { AppliedMember } from '../../domain/fleet/merge-member.ts';
 import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
+import { awaitFirstBackup } from '../backup/first-backup.ts';
 import { otherPlan } from '../change/apply-cluster.ts';
 import { agreeToLose } from '../change/change-after-plan.ts';
 import { planSettling } from '../change/settle-installation.ts';
@@ -46,7 +49,14 @@ export async function applyFleet(read: FleetManifests, flags: ConfirmedApplyFlag
       const request = { ...optionsOf(flags), fleet, members: await admit(session, fleet.name, plan, flags) };
       const { message, event } = await sendToFleet(session, fleet.name, 'apply', request);
       if (!isUnchanged) writeStory(message);
-      if (!isUnchanged && flags.detach !== true) await followFleet(session, { name: fleet.name, after: event, timeoutMs: flags.timeout });
+      if (!isUnchanged && flags.detach !== true) {
+        await followFleet(session, { name: fleet.name, after: event, timeoutMs: flags.timeout });
+        await Promise.all(
+          newClusters(plan)
+            .filter(needsBackups)
+            .map(({ name }) => awaitFirstBackup(session, name)),
+        );
+      }
     }
     if (isUnchanged) concludeUnchanged(fleet, plan, flags);
   });
@@ -66,11 +76,7 @@ async function agreeOnPlan(
   const plan = await planFleet(session, read, flags);
   const { members, hash } = plan;
   if (flags.plan !== undefined && hash !== flags.plan) throw otherPlan(where, { wanted: flags.plan, now: hash });
-  const coming = new Set(members.filter((member) => member.plan.action === 'create').map((member) => member.plan.cluster));
-  const settling = await planSettling(
-    session,
-    plan.sealed.filter(({ name }) => coming.has(name)),
-  );
+  const settling = await planSettling(session, newClusters(plan));
   if (hash !== undefined || inventory.changes.length > 0) {
     const shown = { ...fleet, plans: members.map((member) => member.plan), hash: hash ?? null };
     writeStory(renderFleetPlan(shown, colorsFor(process.stderr), flags));
@@ -83,6 +89,10 @@ async function agreeOnPlan(
   await settling.carryOut();
   await inventory.carryOut();
   return plan;
+}
+
+function newClusters({ members, sealed }: FleetPlan): readonly DesiredCluster[] {
+  return sealed.filter((_desired, index) => members[index]?.plan.action === 'create');
 }
 
 /** A refused apply may have been the revert of what the fleet is rolling out, so this is printed even with --quiet. */

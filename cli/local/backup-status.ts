@@ -1,9 +1,9 @@
+import { listWaitingKeyFiles } from '../../client/backup/key-folder.ts';
 import { fetchBackupReport } from '../../client/backup/request.ts';
 import { CliError, onlyFor } from '../../client/errors.ts';
 import type { LocalHome } from '../../client/local/home.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { BackupReport } from '../../domain/backup/judge-backups.ts';
-import { listWaitingKeyFiles } from '../backup/key-folder.ts';
 import { counted } from '../render/text.ts';
 import type { ComponentStatus } from './component-status.ts';
 

@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { keyFolder, listWaitingKeyFiles, prepareKeyFile } from '../../../cli/backup/key-folder.ts';
+import { keyFolder, listWaitingKeyFiles, prepareKeyFile } from '../../../client/backup/key-folder.ts';
 import { isTemporary, localHome } from '../../../client/local/home.ts';
 import { scratchOfTest } from '../../scratch.ts';
 

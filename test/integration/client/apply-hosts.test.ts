@@ -1,6 +1,10 @@
-import { expect, test } from 'vitest';
+import { readFileSync } from 'node:fs';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { generateManifest } from '../../../api/generate/manifest.ts';
+import { listWaitingKeyFiles } from '../../../client/backup/key-folder.ts';
 import { createClient } from '../../../client/client.ts';
+import { localHome } from '../../../client/local/home.ts';
+import { scratchOfTest } from '../../scratch.ts';
 import { capture } from '../../unit/cli/support/capture.ts';
 import { poolManifest } from '../cli/support/host-pool.ts';
 import { inventorySession } from '../cli/support/inventory-session.ts';
@@ -17,6 +21,8 @@ const cluster = generateManifest({
 
 /** Applies a cluster with one host through the typed client. The manifest has the host key of `keyOf`. */
 async function apply(host: LentHost, keyOf: LentHost | undefined) {
+  vi.stubEnv('SLIPWAY_HOME', scratchOfTest());
+  onTestFinished(() => void vi.unstubAllEnvs());
   const slipway = createClient(inventorySession(await openInventory()));
   const pool = poolManifest([{ host, name: 'one', more: { hostKey: keyOf?.hostKey.publicKey.trim() } }]);
   const stderr = capture(process.stderr);
@@ -49,4 +55,12 @@ test('the client warns of a host in quarantine, and applies the cluster', async 
     warnings: expect.arrayContaining([expect.stringContaining('host one is in quarantine')]),
     printed: '',
   });
+});
+
+test('the first cluster on hosts hands the backup key over', async () => {
+  const host = await lendHost();
+  const { warnings } = await apply(host, host);
+  const [file = ''] = listWaitingKeyFiles(localHome());
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({ keys: [{ keyId: 'first' }] });
+  expect(warnings).toEqual(expect.arrayContaining([expect.stringContaining(file), expect.stringContaining('slipway up --service')]));
 });

@@ -1,6 +1,7 @@
 import { WorkflowFailedError } from '@temporalio/client';
 import { ActivityFailure, ApplicationFailure, RetryState } from '@temporalio/common';
 import { z } from 'zod';
+import { seal } from '../../../../api/secrets/sealed-box.ts';
 import type { TemporalSession } from '../../../../client/temporal/session.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { OpenInventory } from '../../hosts/support/open-inventory.ts';
@@ -20,6 +21,8 @@ export function inventorySession(
   { run, box }: OpenInventory,
   { cluster, tell }: { readonly cluster?: ClusterState; readonly tell?: (update: string) => Promise<void> } = {},
 ): InventorySession {
+  const keyIds = ['first'];
+  const exported: string[] = [];
   const workflows: Readonly<Record<string, (input: never) => Promise<unknown>>> = {
     describeInstallation: async () => ({ sealingKey: box.publicKey }),
     listHosts: (input) => run((activities) => activities.listHosts(input)),
@@ -40,6 +43,15 @@ export function inventorySession(
     },
     planCluster: async () => ({ cluster: 'demo', action: 'change', reasons: [], changes: [], steps: [], waiting: [] }),
     findFleets: async () => [],
+    reportBackups: async () => ({ clusters: 0, findings: [], isKeyExported: exported.includes(keyIds[0] ?? '') }),
+    rotateBackupKey: async () => {
+      keyIds.unshift('second');
+      return keyIds.map((keyId) => ({ keyId }));
+    },
+    exportBackupKeys: async ({ recipient }: { readonly recipient: string }) => ({
+      sealed: seal(recipient, JSON.stringify({ keys: keyIds.map((keyId) => ({ keyId })) }), 'backup-keys'),
+    }),
+    confirmBackupKeyExport: async (input: { readonly keyIds: readonly string[] }) => exported.push(...input.keyIds),
   };
   const payloads: string[] = [];
   const session = {

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { messageOf, SetupError } from '../../client/errors.ts';
-import { isTemporary, type LocalHome } from '../../client/local/home.ts';
+import { messageOf, SetupError } from '../errors.ts';
+import { isTemporary, type LocalHome } from '../local/home.ts';
 
 /** Returns the folder in which the owner gets the backup key. It outlasts SLIPWAY_HOME, unless the installation is a temporary one. */
 export function keyFolder(home: LocalHome): string {
