@@ -1,12 +1,9 @@
 import { writeFileSync } from 'node:fs';
-import { z } from 'zod';
 import { currentActor } from '../actor.ts';
 import { messageOf, UsageError } from '../errors.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { askSealed } from '../temporal/sealed-answers.ts';
 import type { TemporalSession } from '../temporal/session.ts';
-
-const exported = z.object({ keys: z.array(z.object({ keyId: z.string() })) });
 
 /**
  * Writes the backup keys to a new file, and returns their IDs. Marks them as exported only after the file is on disk.
@@ -19,9 +16,10 @@ export async function saveKeys(session: TemporalSession, filename: string): Prom
     context: 'backup-keys',
     input: (recipient) => ({ recipient }),
   });
-  const keyIds = exported.parse(JSON.parse(text)).keys.map(({ keyId }) => keyId);
+  const exported: { readonly keys: readonly { readonly keyId: string }[] } = JSON.parse(text);
+  const keyIds = exported.keys.map(({ keyId }) => keyId);
   try {
-    writeFileSync(filename, `${JSON.stringify(JSON.parse(text), undefined, 2)}\n`, { flag: 'wx', mode: 0o600, flush: true });
+    writeFileSync(filename, `${JSON.stringify(exported, undefined, 2)}\n`, { flag: 'wx', mode: 0o600, flush: true });
   } catch (cause) {
     const what = `${filename} cannot be written: ${messageOf(cause)}`;
     throw new UsageError({ what, unchanged: 'the key does not count as exported', next: ['slipway backup key export -f FILE'], cause });
