@@ -12,7 +12,7 @@ import { startHomeLab } from './hosts/home-lab.ts';
 import { startRelease } from './last-release.ts';
 import { stealKeys, tryAtApi } from './old-keys.ts';
 
-/** 0.3.0 makes a cluster in Docker and one on hosts, and is stopped in the middle of their upgrades. The tests build on each other. */
+/** 0.4.0 makes a cluster in Docker and one on hosts, and is stopped in the middle of their upgrades. The tests build on each other. */
 
 const installed = useInstallation('from-last-release', {}, { isUp: false });
 const providers = ['docker', 'ssh'] as const;
@@ -31,7 +31,7 @@ beforeAll(async () => {
   const installation = installed();
   lab = await startHomeLab(installation.home.root, { count: 2, label: 'last' });
   const versions = [releaseBefore, newestRelease].flatMap((version) => ['--kubernetes-version', version]);
-  const { released, upgrade } = await startRelease(installation, 'deb28ec8', ['--only', 'image', '--only', 'hosts', ...versions]);
+  const { released, upgrade } = await startRelease(installation, 'a930135a', ['--only', 'image', '--only', 'hosts', ...versions]);
   const untilDescribed = (cluster: string, text: RegExp) =>
     untilTrue(String(text), async () => text.test(await released(['describe', 'cluster', cluster])), { everyMs: 2000 });
   await released(lab.importHosts);
@@ -81,7 +81,7 @@ async function open(provider: string) {
     manifest,
     backup,
     kubectl,
-    /** Returns those keys of 0.3.0's backup that the API accepts. */
+    /** Returns those keys of 0.4.0's backup that the API accepts. */
     findOpen: async (): Promise<readonly string[]> => {
       const server = /server: (\S+)/.exec(await readFile(join(installation.home.root, `${cluster}.kubeconfig`), 'utf8'))?.[1] ?? '';
       return tryAtApi(await stealKeys(installation, cluster, backup), server, await kubectlFor(installation, cluster));
@@ -98,8 +98,8 @@ async function open(provider: string) {
   };
 }
 
-describe.for(providers)('a cluster that 0.3.0 made (%s)', (provider) => {
-  test('ends its upgrade by itself, with the Machines that 0.3.0 has begun', async () => {
+describe.for(providers)('a cluster that 0.4.0 made (%s)', (provider) => {
+  test('ends its upgrade by itself, with the Machines that 0.4.0 has begun', async () => {
     await installed().succeed(['watch', 'cluster', made.get(provider)?.cluster ?? '']);
     const { succeed, cluster, manifest, backup, expectTwoNodes } = await open(provider);
     expect(await listOperations(succeed, cluster)).toContainEqual({ verb: 'apply', phase: 'Succeeded' });
@@ -113,7 +113,7 @@ describe.for(providers)('a cluster that 0.3.0 made (%s)', (provider) => {
     expect(await succeed(['backup', 'export', cluster, backup, '--kind', 'secrets', '--name', 'word'])).toContain(btoa('before'));
   });
 
-  test('gets new keys, after which those in the backup of 0.3.0 open nothing', async () => {
+  test('gets new keys, after which those in the backup of 0.4.0 open nothing', async () => {
     const { succeed, cluster, manifest, findOpen, expectTwoNodes } = await open(provider);
     expect(await findOpen()).toEqual(['ca', 'frontProxyCa', 'serviceAccount']);
     const spec = { clusterName: cluster, rotateKeys: { all: 1 } };
@@ -127,7 +127,7 @@ describe.for(providers)('a cluster that 0.3.0 made (%s)', (provider) => {
     await expectTwoNodes(newestRelease);
   });
 
-  test('is recovered from the backup of 0.3.0, and keeps its new keys', async () => {
+  test('is recovered from the backup of 0.4.0, and keeps its new keys', async () => {
     const { succeed, cluster, backup, kubectl, findOpen, expectTwoNodes } = await open(provider);
     await kubectl('delete', 'secret', 'word');
     await succeed(['recover', `cluster/${cluster}`, '--backup', backup, '--yes']);

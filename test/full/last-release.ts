@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { hasServer } from '../../cli/local/temporal-programs.ts';
@@ -17,6 +18,9 @@ export async function startRelease({ home, env, succeed, up }: Installation, com
   const folder = join(home.root, 'release');
   const script = 'mkdir "$0" && git archive "$1" | tar -x -C "$0" && cd "$0" && npm ci --prefer-offline --no-audit';
   await run('sh', ['-c', script, folder, commit], { cwd: thisCheckout });
+  // A release would let Go download another toolchain.
+  const goBuild = join(folder, 'setup/go-build.mjs');
+  await writeFile(goBuild, (await readFile(goBuild, 'utf8')).replace("GOTOOLCHAIN: 'auto'", "GOTOOLCHAIN: 'local'"));
   // Each release replaces the software files of the other.
   await useOwnSoftware({ home, env });
   const setUp = (checkout: string) => run(process.execPath, [join(checkout, 'setup/main.mjs'), ...setUpFlags], { env });
