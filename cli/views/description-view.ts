@@ -68,7 +68,7 @@ export function viewWaiting({ kind, subject, what, reasons, waitsFor, person, si
   };
 }
 
-function viewNotice({ kind, subject, since, reasons, next = [], delivery, problem }: ToldNotice): object {
+function viewNotice({ kind, subject, since, reasons, next, delivery, problem }: ToldNotice): object {
   return { kind, subject, since: isoTimeOrNull(since), reasons, next, delivery, problem: problem ?? null };
 }
 

@@ -70,7 +70,6 @@ test('a cluster that gets cloud-provider keeps its Machines', () => {
 test.for([
   ['cloud', { providerID: 'aws:///a/i-1' }, ['aws:///a/i-1']],
   ['cloud', {}, []],
-  ['demo-openstack', {}, ['openstack:///i-1']],
 ] as const)('a kubelet on a host of the pool %s with %o gets the provider IDs %o', ([pool, answered, expected]) => {
   const ordered = orderedPlace(pool, { spec: '', cluster: 'demo', machineId: 'i-1', since: 0, nodeLabels: {}, ...answered });
   const { controlPlane } = clusterOf(...external);

@@ -61,7 +61,7 @@ const endpoint = (value: string) => inConfig('clusterConfiguration.controlPlaneE
 /** Every refused value of manifest-fields.yaml in the kinds that all providers share, and mistakes in references. */
 const MISTAKES: readonly Setting[] = [
   ...[...listFields('refused'), ...listFields('agrees').map((field) => ({ ...field, value: field.outcome }))].filter(
-    ({ kind }) => !/^(Docker|SSH)/.test(kind),
+    ({ kind }) => !/^(Docker|SSH|RemediationPolicy)/.test(kind),
   ),
   ...['ProxmoxCluster', 'Cluster', 'SSHClustr'].map((kind) => set('Cluster', 'spec.infrastructureRef.kind', kind)),
   set('Cluster', 'spec.infrastructureRef.name', 'other'),

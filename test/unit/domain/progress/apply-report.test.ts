@@ -10,6 +10,7 @@ import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts'
 import type { OperationPhase } from '../../../../domain/state/operation.ts';
 import type { Remediation } from '../../../../domain/state/remediation.ts';
 import type { Step, StepKind, StepOutcome, PhaseRecord } from '../../../../domain/state/step.ts';
+import { addonsHash } from '../../../../domain/rollout/published.ts';
 import { allStepKinds } from '../../../../domain/steps/step-kinds.ts';
 import { withOperations, clusterWith, machine, now, step } from '../support/clusters.ts';
 import { blockNewest } from '../support/newest-operation.ts';
@@ -92,7 +93,7 @@ describe("reports of steps that change the cluster's state", () => {
     ['InstallAddons', { infrastructureReady: false, addonsReady: true }],
     ['DeleteCluster', { infrastructureReady: false, addonsReady: false }],
   ] as const)("the cluster's state records that the step %s is done", (kind, facts) => {
-    const running = step(kind);
+    const running = { ...step(kind), brings: addonsHash(clusterWith([]).desired) };
     const state = clusterWith([], { infrastructureReady: false, steps: [running] });
     expect(report(state, running, { kind: 'done' })).toMatchObject(facts);
   });

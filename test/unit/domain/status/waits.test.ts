@@ -181,7 +181,7 @@ describe('the explanation of what a cluster waits for', () => {
     const wait = waits.find((each) => what.test(each.what));
     expect(wait?.reasons.join('\n')).toMatch(why);
     expect(await tryCommand(state, wait?.next[0] ?? '', later)).toBe(first);
-    const commands = [...waits, ...currentNotices(state, later)].flatMap(({ next = [] }) => next);
+    const commands = [...waits, ...currentNotices(state, later)].flatMap(({ next }) => next);
     const answers = await Promise.all(commands.map(async (command) => [command, await tryCommand(state, command, later)]));
     expect(answers.filter(([, answer]) => /^(refused|unchanged): /.test(answer ?? ''))).toEqual([]);
   });
