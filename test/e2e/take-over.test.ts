@@ -171,7 +171,7 @@ describe.each(opened)(
       },
     );
 
-    test.runIf(isFull).each(clusters.filter((name) => name === 'rested' || name === 'guarded'))(
+    test.each(clusters.filter((name) => isFull && (name === 'rested' || name === 'guarded')))(
       'after an upgrade of Slipway, the cluster %s recovers from a backup of the older release without a new Machine',
       async (cluster) => {
         const [backup = ''] = released.backups.get(cluster) ?? [];

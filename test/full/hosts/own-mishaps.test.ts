@@ -15,7 +15,9 @@ import { heldByControlPlanes, startHomeLab } from './home-lab.ts';
 
 const installed = useInstallation('own-mishaps');
 const checkout = join(import.meta.dirname, '../../..');
-const sources = 'activities api cli client config domain node-image packaging setup simulator workers workflows package.json'.split(' ');
+const sources = 'activities api cli client config domain node-image packaging setup simulator stored workers workflows package.json'.split(
+  ' ',
+);
 
 /** Copies this checkout with the next workflow generation, and returns the path of its command. */
 async function makeNewerVersion(root: string): Promise<string> {

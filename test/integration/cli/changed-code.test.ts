@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { hasCodeChangedSince } from '../../../cli/local/changed-code.ts';
 import { scratchOfTest } from '../../scratch.ts';
 
-const folders = ['activities', 'api', 'config', 'domain', 'simulator', 'workers', 'workflows'];
+const folders = ['activities', 'api', 'config', 'domain', 'simulator', 'stored', 'workers', 'workflows'];
 let root: string;
 let started: number;
 

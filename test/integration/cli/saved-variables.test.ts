@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -20,8 +21,11 @@ function newHome() {
 test("down saves the variables of a worker that has saved none, privately and without the store's key", async () => {
   const home = newHome();
   const env = { ...set, SLIPWAY_STORE: home.store, SLIPWAY_STORE_KEY: 'key', GITHUB_TOKEN: 'other' };
-  const worker = spawn('/bin/sleep', ['60'], { env, detached: true });
+  const worker = spawn('/bin/cat', { env, detached: true });
   onTestFinished(() => void worker.kill());
+  // Waits for an echo, because Linux shows no environment until a program has been loaded.
+  worker.stdin.write('.');
+  await once(worker.stdout, 'data');
   const pid = worker.pid ?? 0;
   writeRecord(home, { name: 'worker', pid, identity: processIdentity(pid) ?? '', startedAt: 0, log: '', address: '', version: '0.4.0' });
   const { code, stderr } = await slipwayIn(home.root)(['down']);

@@ -6,6 +6,8 @@ import { expect, test } from 'vitest';
 import { countEncryptedScript } from '../../../activities/etcd/count-encrypted.ts';
 import { discardSnapshotScript, takeSnapshotScript } from '../../../activities/etcd/snapshot-script.ts';
 import { lastStartScript } from '../../../activities/ssh/durable-script.ts';
+import { readAuditLogScript } from '../../../domain/backup/audit-log.ts';
+import { receiveCopyScript } from '../../../domain/backup/copy-backup.ts';
 import * as balancer from '../../../domain/hosts/balancer-scripts.ts';
 import { startEgressScript, tryConfigScript } from '../../../domain/hosts/egress-scripts.ts';
 import { pullScript } from '../../../domain/hosts/try-pull.ts';
@@ -67,6 +69,8 @@ const [kept, share] = [
 /** Examples of the scripts that take arguments, by the name of their function. */
 const rendered = {
   endShareScript: endShareScript(share),
+  readAuditLogScript: readAuditLogScript(['/var/log/a b/audit.log']),
+  receiveCopyScript: receiveCopyScript({ key: 'demo/uid/id.slipway-backup', sha256: 'ab' }),
   fetchFileScript: fetchFileScript(kept, share),
   hasFileScript: hasFileScript(kept),
   receiveFileScript: fromKeptFile(kept, receiveFileScript(kept)),

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { inject } from 'vitest';
 import { productRoot } from '../../../client/local/own-program.ts';
 
-const sources = 'activities api cli client config domain packaging setup simulator workers workflows package.json test/workflow/stories';
+const sources =
+  'activities api cli client config domain packaging setup simulator stored workers workflows package.json test/workflow/stories';
 
 /** Copies this checkout to `root` with a `workflowGeneration` that is higher by `steps`. The copy plays a newer version of Slipway. */
 export async function makeNewerVersion(root: string, steps: number): Promise<void> {
