@@ -78,7 +78,8 @@ async function expectWhole(label: string): Promise<void> {
 
 beforeAll(async () => {
   // The hosts mount this computer's cache read-only, so the software file and Temporal's server must exist before they start.
-  const failure = await setUp(['--only', 'hosts', '--only', 'server', '--kubernetes-version', releaseBefore]);
+  const versions = [releaseBefore, newestRelease].flatMap((version) => ['--kubernetes-version', version]);
+  const failure = await setUp(['--only', 'hosts', '--only', 'server', ...versions]);
   if (failure !== undefined) throw new Error(failure);
   const cached = (await readdir(cacheDir())).filter((name) => !/^(\.|logs|node-compile-cache)/.test(name));
   // The CLI and the worker write with umask 077, so the guide's user could not read their files.
