@@ -38,7 +38,7 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   const heldUp = findHold(state, { purpose: 'rollout', owner: { role, name: subject } });
   if (heldUp?.person === true) return { outdated: new Map(), heldUp };
   const upgrades = controlPlanesOf(state.machines)
-    .filter(({ name }) => outdated.has(name))
+    .filter((machine) => outdated.has(machine.name) && !canNoLongerJoin(state, machine))
     .toSorted((a, b) => Number(a.upgrading === undefined) - Number(b.upgrading === undefined) || ownHostLast(a, b))
     .flatMap((machine) => planUpgrade(state, machine) ?? []);
   const replaced = new Map([...outdated].filter(([name]) => !upgrades.some(({ machine }) => machine === name)));

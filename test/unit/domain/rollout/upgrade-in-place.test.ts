@@ -2,6 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { DesiredMachineDeployment } from '../../../../api/desired-cluster.ts';
 import { remediate } from '../../../../domain/commands/remediate.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
+import { controlPlaneRollout } from '../../../../domain/plan/control-plane-rollout.ts';
+import { viewControlPlane } from '../../../../domain/plan/plan-facts.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { versionsOnTheWay } from '../../../../domain/plan/project-step.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
@@ -300,4 +302,15 @@ test.for([
   expect(runningSteps(retried)).toMatchObject([{ kind: 'UpgradeMachine', machine: marked(stopped)[0]?.name }]);
   const after = pass(end(retried, { kind: 'done' }));
   expect([runningSteps(after), currentOperation(after)?.phase]).toEqual([[], 'Running']);
+});
+
+test('a control plane of the old version that has not joined is removed, and not upgraded in place (story 1676555660)', () => {
+  const state = untilUpgrade(upgraded(onHosts()));
+  const [joined] = state.machines.filter(({ role }) => role === 'control-plane');
+  if (joined === undefined) throw new Error('no control plane');
+  const { upgrading: _upgrading, ...like } = joined;
+  const late = { ...like, name: 'late', uid: 'late', phase: 'Provisioned' } as const;
+  const withLate = { ...state, machines: [...state.machines, late] };
+  expect(viewControlPlane(withLate, factsOf(withLate)).machines.find(({ name }) => name === 'late')).toMatchObject({ outdated: true });
+  expect(controlPlaneRollout(withLate).upgrades?.map(({ machine }) => machine)).not.toContain('late');
 });
