@@ -25,7 +25,18 @@ const units = [
   'slipway-boot-commands',
   restoreImagesTimer,
 ];
-const links = ['cni0', 'flannel.1', 'kube-ipvs0', 'kube-bridge', 'vxlan.calico', 'cilium_host', 'cilium_vxlan', 'weave', 'antrea-gw0'];
+const links = [
+  'cni0',
+  'flannel.1',
+  'flannel-wg',
+  'kube-ipvs0',
+  'kube-bridge',
+  'vxlan.calico',
+  'cilium_host',
+  'cilium_vxlan',
+  'weave',
+  'antrea-gw0',
+];
 /**
  * Matches the iptables chains of kube-proxy and network add-ons, which are removed when a host is cleaned. The host's firewall stays,
  * because SSH may depend on it. `$cni` matches CNI chains, except those of other container tools such as Podman.

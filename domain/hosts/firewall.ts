@@ -21,7 +21,7 @@ export function firewallOf({ firewall, network, endpoint, networkAddon }: Desire
 }
 
 /** Interfaces behind which only Pods are. An add-on such as Cilium may give them addresses outside the manifest's Pod network. */
-const podLinks = ['cni0', 'flannel.1', 'cali*', 'vxlan.calico', 'lxc*', 'cilium_*'];
+const podLinks = ['cni0', 'flannel*', 'cali*', 'vxlan.calico', 'lxc*', 'cilium_*'];
 
 /** Returns a host's rules; undefined if it needs none. In the table's chain, `return` leaves a packet to the host's other tables. */
 export function renderRules(settings: FirewallSettings, { host, claim }: HostEntry): string | undefined {
