@@ -7,8 +7,8 @@ const CONNECTIONS = 8;
 const TIMEOUT_MS = 25_000;
 
 /**
- * Connects to PostgreSQL as psql does with these parameters and the PG* variables. For the sslmodes "prefer" and "allow", the first
- * connection decides whether the pool uses TLS.
+ * Connects to PostgreSQL as psql does with these parameters and the PG* variables, except that sslmode defaults to "verify-full" for
+ * another host. For the sslmodes "prefer" and "allow", the first connection decides whether the pool uses TLS.
  * @throws the error of the connection, or an AggregateError if it was tried with and without TLS
  */
 export async function connectPool(given: PostgresParameters): Promise<Pool> {
@@ -28,8 +28,9 @@ export async function connectPool(given: PostgresParameters): Promise<Pool> {
   throw new AggregateError(failures);
 }
 
-function sslModesToTry({ host, sslmode, sslrootcert }: PostgresParameters): readonly string[] {
-  if (host?.startsWith('/') === true) return ['disable'];
+function sslModesToTry({ host = 'localhost', sslmode, sslrootcert }: PostgresParameters): readonly string[] {
+  if (host.startsWith('/')) return ['disable'];
+  if (sslmode === undefined && !/^(localhost|127(\.\d+){3}|::1)$/i.test(host)) return ['verify-full'];
   if (sslrootcert === 'system' && sslmode !== 'disable') return ['verify-full'];
   if (sslmode === 'verify-ca' && sslrootcert === undefined) throw new Error('sslmode=verify-ca needs sslrootcert');
   if (sslmode === 'allow') return ['disable', 'require'];

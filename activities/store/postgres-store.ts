@@ -132,6 +132,11 @@ function reasonOf(error: unknown): string {
   }
   const message = error instanceof Error ? error.message : String(error);
   if (message.includes('client password must be')) return 'the server asks for a password: set PGPASSWORD';
-  const isUntrusted = error instanceof Error && 'code' in error && /SELF_SIGNED|^UNABLE_TO_(GET_ISSUER|VERIFY)/.test(String(error.code));
-  return isUntrusted ? "the server's certificate is not signed by a known authority: name that authority's file in sslrootcert" : message;
+  if (message.includes('does not support SSL')) {
+    return `${message}: set ssl = on in the server, or add sslmode=disable to the address if the network is private`;
+  }
+  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return `${message}: use a name that the certificate has, or sslmode=verify-ca`;
+  if (!/SELF_SIGNED|^UNABLE_TO_(GET_ISSUER|VERIFY)/.test(code)) return message;
+  return "the server's certificate is not signed by a known authority: name that authority's file in sslrootcert, as in ?sslrootcert=/etc/ssl/ca.crt, or in PGSSLROOTCERT";
 }

@@ -1,3 +1,4 @@
+import dns from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,12 +16,16 @@ let server: PostgresServer;
 let folder: string;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'slipway-certificates-'));
-  for (const name of ['ca', 'localhost']) issueCertificate(folder, name);
+  for (const name of ['ca', 'db.test']) issueCertificate(folder, name);
+  // Names under .test stand for other hosts, and lead to the server on loopback.
+  const { lookup } = dns;
+  const lookUp = vi.spyOn(dns, 'lookup');
+  lookUp.mockImplementation((name, ...rest) => lookup(name.endsWith('.test') ? '127.0.0.1' : name, ...rest));
   const rules = ['hostssl all tls', 'hostnossl all plain', 'host all slipway'].map((rule) => `${rule} all scram-sha-256`);
   server = await startPostgres({
     files: {
-      'server.crt': readFileSync(join(folder, 'localhost.crt'), 'utf8'),
-      'server.key': readFileSync(join(folder, 'localhost.key'), 'utf8'),
+      'server.crt': readFileSync(join(folder, 'db.test.crt'), 'utf8'),
+      'server.key': readFileSync(join(folder, 'db.test.key'), 'utf8'),
       'postgresql.auto.conf': 'ssl = on\n',
       'pg_hba.conf': [...rules, 'host all trusted all trust', 'host all cleartext all password', 'local all all trust\n'].join('\n'),
     },
@@ -29,6 +34,7 @@ beforeAll(async () => {
     await server.query(`create role ${role} login password '${postgresPassword}'`);
   }
   return async () => {
+    lookUp.mockRestore();
     await server.remove();
     await rm(folder, { recursive: true });
   };
@@ -49,6 +55,7 @@ function prepare(address: string, variables: Readonly<Record<string, string>>) {
 }
 
 const at = (role: string, query = ''): string => `postgres://${role}@127.0.0.1:PORT/postgres?${query}`;
+const remote = (role: string, query = ''): string => at(role, query).replace('127.0.0.1', 'db.test');
 
 test.each([
   ['postgresql://slipway@/postgres?host=SOCKET&port=PORT', {}, { ssl: false }],
@@ -66,7 +73,12 @@ test.each([
   [at('slipway'), { PGSSLMODE: 'no-verify' }, { ssl: true }],
   [at('slipway', 'sslmode=disable'), { PGSSLMODE: 'require' }, { ssl: false }],
   [at('slipway'), { PGSSLMODE: 'verify-ca', PGSSLROOTCERT: 'CA' }, { ssl: true }],
-  ['postgres://slipway@localhost:PORT/postgres?sslmode=verify-full', { PGSSLROOTCERT: 'CA' }, { ssl: true }],
+  [at('plain').replace('127.0.0.1', 'localhost'), {}, { ssl: false }],
+  [remote('slipway'), { PGSSLROOTCERT: 'CA' }, { ssl: true }],
+  [remote('slipway', 'sslrootcert=CA'), {}, { ssl: true }],
+  [remote('slipway', 'sslmode=require'), {}, { ssl: true }],
+  [remote('plain', 'sslmode=disable'), {}, { ssl: false }],
+  [remote('plain'), { PGSSLMODE: 'prefer' }, { ssl: false }],
 ])('the store connects to %s with the variables %j as psql does: %j', async (text, variables, session) => {
   const address = prepare(text, variables);
   const pool = await connectPool(address.kind === 'postgres' ? address.parameters : {});
@@ -78,6 +90,11 @@ test.each([
 });
 
 test.each([
+  [remote('slipway'), {}, "name that authority's file in sslrootcert"],
+  [at('slipway', 'host=db.test'), {}, "name that authority's file in sslrootcert"],
+  ['postgres://slipway@:PORT/postgres', { PGHOST: 'db.test' }, "name that authority's file in sslrootcert"],
+  [remote('plain'), { PGSSLROOTCERT: 'CA' }, 'no pg_hba.conf entry'],
+  [at('slipway', 'host=other.test'), { PGSSLROOTCERT: 'CA' }, 'use a name that the certificate has'],
   [at('plain'), { PGSSLMODE: 'require' }, 'no pg_hba.conf entry'],
   [at('slipway'), { PGSSLMODE: 'verify-full' }, "name that authority's file in sslrootcert"],
   [at('slipway', 'sslrootcert=system'), {}, "name that authority's file in sslrootcert"],
@@ -91,4 +108,10 @@ test.each([
   [at('slipway', 'target_session_attrs=read-write'), { PGOPTIONS: '-cdefault_transaction_read_only=on' }, 'the server is read-only'],
 ])('the store refuses to connect to %s with the variables %j: %s', async (text, variables, reason) => {
   await expect(openStore(prepare(text, variables))).rejects.toThrow(reason);
+});
+
+test('the store sends nothing in clear text to a remote server that offers no TLS, and names the ways on', async () => {
+  await server.query('alter system set ssl = off');
+  await server.restart();
+  await expect(openStore(prepare(remote('slipway'), {}))).rejects.toThrow(/does not support SSL.*ssl = on.*sslmode=disable/);
 });
