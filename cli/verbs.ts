@@ -52,6 +52,7 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
     { verb: 'describe', summary: 'show a cluster as a tree with its conditions', load: () => import('./commands/describe.ts') },
     { verb: 'watch', summary: 'follow what a cluster is doing', load: () => import('./commands/watch.ts') },
     { verb: 'history', summary: 'show the history of a cluster, even of a deleted one', load: () => import('./commands/history.ts') },
+    { verb: 'ui', summary: "print a link that logs a browser in to Temporal's Web UI", load: () => import('./commands/ui.ts') },
     {
       verb: 'autoscaler',
       summary: 'show what the autoscaler does, and why',

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { localHome } from '../../client/local/home.ts';
+import { readRecord } from '../../client/local/process-record.ts';
 import { shellWord } from '../../client/shell-word.ts';
 import { fetchCluster } from '../../client/temporal/clusters.ts';
 import { toolPath } from '../../config/tool-paths.mjs';
@@ -22,7 +23,7 @@ import { renderTimings } from '../render/timings.ts';
 import { colorsFor, currentVerbosity, isLiveTerminal, setVerbosity, writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { bringUp } from './up.ts';
-import { webUiLink } from '../local/web-ui.ts';
+import { describeWebUi } from '../local/web-ui.ts';
 
 const examples = fileURLToPath(new URL('../../examples/', import.meta.url));
 
@@ -50,7 +51,7 @@ async function showReal(flags: ApplyFlags): Promise<void> {
   tellProof(await proveNetwork(kubectl, join(examples, 'demo-workload.yaml')));
   writeStory('');
   writeData(await kubectl(['get', 'nodes', '-o', 'wide']));
-  tellNext(desired.name, hasOwnServer ? webUiLink(localHome()) : undefined, [
+  tellNext(desired.name, hasOwnServer ? ownWebUi() : undefined, [
     'slipway get clusters -o wide',
     `${shellWord(toolPath('kubectl'))} --kubeconfig ${shellWord(kubeconfig)} get pods -A -o wide`,
   ]);
@@ -63,7 +64,7 @@ async function showSimulated(flags: ApplyFlags): Promise<void> {
   writeStory('');
   await listViews({ kind: 'operation', names: [], cluster: simulatedCluster, format: { output: 'table', headers: true } });
   const page = `/namespaces/default/workflows/${encodeURIComponent(clusterWorkflowId(simulatedCluster))}`;
-  tellNext(simulatedCluster, hasOwnServer ? webUiLink(localHome(), page) : undefined, [
+  tellNext(simulatedCluster, hasOwnServer ? ownWebUi(page) : undefined, [
     `slipway history cluster ${simulatedCluster}`,
     'slipway get remediations',
   ]);
@@ -90,6 +91,10 @@ function tellProof({ service, requests, from, answeredBy }: NetworkProof): void 
   const check = colorsFor(process.stderr).green('✓');
   writeStory(`${check} cluster DNS: Pod ${from.pod} on ${from.node} found ${service}`);
   writeStory(`${check} Pod-to-Pod traffic across machines: ${answeredBy.join(' and ')} answered it, after ${requests} requests`);
+}
+
+function ownWebUi(page?: string): string {
+  return describeWebUi(localHome(), readRecord(localHome(), 'temporal')?.webUi ?? '', page);
 }
 
 function tellNext(cluster: string, webUi: string | undefined, more: readonly string[]): void {

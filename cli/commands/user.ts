@@ -10,7 +10,6 @@ import { loadTemporalConfig, readOwnerProfile } from '../../config/temporal-conf
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { TOKEN_REFRESH_MS } from '../local/closed-server.ts';
 import { issueToken, listUsers, ownUsers, renderProfile, revokeToken, type User } from '../local/credentials.ts';
-import { loginLink } from '../local/web-ui-gate.ts';
 import { outputOption, writeValue, type OutputFlags } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderColumns } from '../render/table.ts';
@@ -67,8 +66,8 @@ async function add(name: string, { readOnly, file }: { readonly readOnly?: true;
     if (file !== undefined) writePrivateFile(file, '');
     const token = issueToken(home, { name, role: readOnly ? 'read' : 'write' }, namespace);
     const webUi = readVariable('SLIPWAY_WEB_UI') ?? readRecord(home, 'temporal')?.webUi;
-    const link = webUi === undefined ? '' : `# Web UI: ${loginLink(webUi, token)}\n`;
-    const profile = `${link}${renderProfile(home, { address, namespace, token })}`;
+    const comment = webUi === undefined ? '' : `# Web UI: ${webUi} (to log in: slipway ui)\n`;
+    const profile = `${comment}${renderProfile(home, { address, namespace, token })}`;
     if (file === undefined) writeData(profile);
     else writePrivateFile(file, profile);
   });

@@ -9,18 +9,23 @@ import { readRecord, runningRecord, writeRecord, type ProcessRecord, type LocalP
 import { lastLogLines } from '../../client/local/read-files.ts';
 import { startProcess, untilReady } from '../../client/local/start-process.ts';
 import { shellWord } from '../../client/shell-word.ts';
+import { slipwayVersion } from '../../client/version.ts';
 import { ownerProfilePath, toolPath } from '../../config/tool-paths.mjs';
 import { isSecretCodecAddress } from '../codec/codec-address.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
+import { asTyped } from '../render/next.ts';
 import { credentialFiles, issueToken, ownUsers, SERVER_NAME, findIssuedToken } from './credentials.ts';
 import { findFreePorts, requireFreePorts, webUiPort } from './ports.ts';
 import { requireServer } from './temporal-programs.ts';
-import { createWebUiGate, loginLink } from './web-ui-gate.ts';
+import { createWebUiGate } from './web-ui-gate.ts';
 import { stopWebUi, webUiProcesses } from './stop-process.ts';
+
+/** The gate is Slipway's own code, so an upgrade of Slipway replaces it. */
+const versionOf = (name: LocalProcessName): string => (name === 'web-ui-gate' ? slipwayVersion() : versions.temporalUi);
 
 /** True if both processes of a closed installation's Web UI run. */
 function isWebUiRunning(home: LocalHome): boolean {
-  return webUiProcesses.every((name) => runningRecord(home, name)?.version === versions.temporalUi);
+  return webUiProcesses.every((name) => runningRecord(home, name)?.version === versionOf(name));
 }
 
 /**
@@ -40,7 +45,7 @@ export async function ensureWebUi(home: LocalHome, { webUi = '', address }: Proc
   const start = async (name: LocalProcessName, at: string, [command = '', ...args]: readonly string[]) => {
     const started = await startProcess({ command, args, env: { ...process.env, SLIPWAY_HOME: home.root }, cwd: home.run, log });
     const { pid, identity } = started;
-    writeRecord(home, { name, pid, identity, startedAt: Date.now(), log, address: at, version: versions.temporalUi });
+    writeRecord(home, { name, pid, identity, startedAt: Date.now(), log, address: at, version: versionOf(name) });
     return started;
   };
   const behind = `https://127.0.0.1:${port}`;
@@ -84,26 +89,19 @@ export async function serveGate(home: LocalHome, [at = '', behind = '']: readonl
   await once(createWebUiGate({ hostname, port, ...tls }).listen(Number(own.port || 80), own.hostname), 'close');
 }
 
-/** Returns the link that opens a page of the Web UI; undefined if `slipway up` has started no server. */
-export function webUiLink(home: LocalHome, page = ''): string | undefined {
-  const { webUi, isClosed } = readRecord(home, 'temporal') ?? {};
-  if (webUi === undefined) return undefined;
-  return isClosed === true ? loginLink(webUi, lastLogLines(credentialFiles(home).webUiToken), page) : `${webUi}${page}`;
+/** Returns the address of a page of the Web UI, and how to log in if it asks for that. Holds no secret. */
+export function describeWebUi(home: LocalHome, webUi: string, page = ''): string {
+  return `${webUi}${page}${findIssuedToken(home) === undefined ? '' : asTyped('   (to log in: slipway ui)')}`;
 }
-
-const renderEntrances = (link: string | undefined, ...flags: readonly string[]): string =>
-  `Web UI:   ${link}\nTemporal: ${[toolPath('temporal'), ...flags].map(shellWord).join(' ')} workflow list`;
 
 /**
  * Returns the lines that tell how to open the Web UI and to use Temporal's CLI; undefined if Slipway knows of no Web UI.
  * @param workersWebUi the worker's SLIPWAY_WEB_UI, which counts for a server that `slipway up` did not start
  */
 export function describeEntrances(home: LocalHome, hasOwnServer: boolean, workersWebUi?: string): string | undefined {
-  if (hasOwnServer) {
-    const { address = '', isClosed } = readRecord(home, 'temporal') ?? {};
-    return renderEntrances(webUiLink(home), ...(isClosed === true ? ['--config-file', ownerProfilePath()] : ['--address', address]));
-  }
-  if (workersWebUi === undefined) return undefined;
-  const token = findIssuedToken(home);
-  return renderEntrances(token === undefined ? workersWebUi : loginLink(workersWebUi, token));
+  const own = hasOwnServer ? readRecord(home, 'temporal') : undefined;
+  const webUi = own?.webUi ?? workersWebUi;
+  if (webUi === undefined) return undefined;
+  const flags = own === undefined ? [] : own.isClosed === true ? ['--config-file', ownerProfilePath()] : ['--address', own.address];
+  return `Web UI:   ${describeWebUi(home, webUi)}\nTemporal: ${[toolPath('temporal'), ...flags].map(shellWord).join(' ')} workflow list`;
 }

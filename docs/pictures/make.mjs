@@ -11,12 +11,10 @@ import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 import { findBrowser } from '../../setup/browser.mjs';
 import { screenHtml } from './terminal-screen.mjs';
-import { webUiLink } from '../../cli/local/web-ui.ts';
-import { localHome } from '../../client/local/home.ts';
 
 const folder = fileURLToPath(new URL('.', import.meta.url));
 const slipway = `${process.execPath} ${fileURLToPath(new URL('../../cli/bin.mjs', import.meta.url))}`;
-const link = webUiLink(localHome(), '/namespaces/default/workflows') ?? '';
+const link = execFileSync('sh', ['-c', `${slipway} ui`], { encoding: 'utf8' }).trim();
 const workflows = `${new URL(link).origin}/namespaces/default/workflows`;
 const columns = ['Status', 'Workflow ID', 'Type', 'ClusterPhase', 'KubernetesVersion', 'ClusterHealthy', 'ClusterBlocked'];
 

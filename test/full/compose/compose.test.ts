@@ -195,7 +195,7 @@ test('the Web UI shows an encrypted payload through the codec server', async () 
   const server = installation.start(['codec-server', '--port', `${codec}`, '--origin', address]);
   onTestFinished(() => server.kill('SIGTERM'));
   await expect.poll(server.story).toContain('codec server at');
-  await page().goto(/Web UI: +(\S+)/.exec((await installation.run(['status'])).stderr)?.[1] ?? '');
+  await page().goto(await installation.succeed(['ui']));
   await page().waitForURL(/workflows/);
   const settings = { endpoint: /at (\S+),/.exec(server.story())?.[1], overrideRemoteCodecConfiguration: true };
   await page().evaluate(
