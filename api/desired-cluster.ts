@@ -378,6 +378,8 @@ export type DesiredCluster = {
   readonly egress?: ClusterEgress;
   readonly firewall?: Firewall;
   readonly rotateKeys?: RotateKeys;
+  /** Number of the newest seed of the keys for Secrets. Set only while Secrets are not encrypted, because `secretsKey` otherwise has it. */
+  readonly secretsSeed?: number;
   readonly runtime?: Runtime;
   readonly oidc?: OidcLogin;
   readonly mirror?: ClusterMirror;

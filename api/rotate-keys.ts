@@ -14,7 +14,7 @@ export const KEY_NAMES = Object.keys(ROTATED_KEYS).filter((name): name is KeyNam
 /** How often each key has been replaced, or is to be. Undefined: never. */
 export type Rotations = { readonly [Name in KeyName]?: number };
 
-/** `rotateKeys` of a ClusterSafeguards. `secrets` counts the seeds from which the keys for Secrets are derived. */
+/** `rotateKeys` of a ClusterSafeguards. A higher `secrets` replaces the key for Secrets. */
 export type RotateKeys = Rotations & { readonly all?: number; readonly secrets?: number; readonly restartPods?: boolean };
 
 /** Adds `all` to the key's own number, so that raising either one replaces the key. */

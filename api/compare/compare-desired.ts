@@ -127,6 +127,7 @@ const viewCluster = (
     helmReleases: _releases,
     checks: _checks,
     drainRules: _rules,
+    secretsSeed: _seed,
     controlPlane,
     pki,
     remediation,

@@ -4,6 +4,7 @@ import { releaseHash } from '../helm/plan-releases.ts';
 import { hasBreakfixTaint } from '../node/breakfix-taint.ts';
 import { isCordonedBySlipway } from '../node/cordon.ts';
 import type { NamedNode } from '../node/node-drift.ts';
+import { newestSeed } from '../rollout/keep-keys.ts';
 import { templateHash } from '../rollout/machine-template.ts';
 import { wantedPublished } from '../rollout/published.ts';
 import { startOperation } from '../state/accept-command.ts';
@@ -158,7 +159,9 @@ function machineOf(
 function withSecretsKey(desired: DesiredCluster, secretsKey: number | undefined): DesiredCluster {
   const { controlPlane } = desired;
   if (secretsKey === undefined || secretsKey === controlPlane.secretsKey) return desired;
-  return { ...desired, controlPlane: { ...controlPlane, secretsKey, safeguards: { ...controlPlane.safeguards, secretsEncryption: true } } };
+  const safeguards = { ...controlPlane.safeguards, secretsEncryption: true };
+  const seed = secretsKey === 0 ? newestSeed(desired) : 0;
+  return { ...desired, ...(seed > 0 && { secretsSeed: seed }), controlPlane: { ...controlPlane, secretsKey, safeguards } };
 }
 
 /** A running cluster with the Machines and specification of `decideRunningAdoption`. */

@@ -1,6 +1,6 @@
+import { compareDesired } from '../../api/compare/compare-desired.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { keepProtection } from '../loss/keep-protection.ts';
 import { sortRemovals, takeBack } from '../steps/take-back.ts';
 import { noWayBack, noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { startOperation } from '../state/accept-command.ts';
@@ -9,13 +9,14 @@ import type { Machine } from '../state/machine.ts';
 import { hasRank, operationKind } from '../state/operation-kinds.ts';
 import type { Operation, OperationDecision } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations } from '../state/operations-of.ts';
-import { type Owner, ownerOf, ownersIn } from '../state/owner.ts';
-import { touchesOwner, type Scope, withScopeOf } from '../state/scope.ts';
+import { type Owner, ownerOf, ownerOfControlPlane, ownersIn } from '../state/owner.ts';
+import { includesOwner, touchesOwner, type Scope, withScopeOf } from '../state/scope.ts';
 import { withDesired } from './change-cluster.ts';
 import { withOperation } from '../state/update-state.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { accept, operationFor, refuse, type Decision, type Refusal } from './command.ts';
 import { continueOperation, withDecision } from './continue-operation.ts';
+import { goBack } from './go-back.ts';
 import { isFieldOf } from './merge-apply.ts';
 import { checkRotations } from '../rollout/rotate-keys.ts';
 
@@ -31,12 +32,20 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   if (way.action === 'end') return endBlocked(state, operation, decision, way.result);
   if (way.action === 'refuse') return refuseAbort(state, operation, way.reason);
   if (previous === undefined) return refuseAbort(state, operation, 'has no earlier state to restore');
-  const { desired, lowered } = withoutNewerWorkers(withScopeOf(state.desired, keepProtection(previous, state.desired), scope));
+  const ofKeys = includesOwner(scope, ownerOfControlPlane(state.desired)) ? checkRotations(state, previous) : undefined;
+  const { rotateKeys: _asked, ...earlier } = goBack(previous, state.desired);
+  // Until the old keys are distrusted, an abort takes their rotation back.
+  const { rotateKeys } = ofKeys === undefined ? previous : state.desired;
+  const { desired, lowered } = withoutNewerWorkers(withScopeOf(state.desired, { ...earlier, ...defined({ rotateKeys }) }, scope));
+  if (ofKeys !== undefined && compareDesired(state.desired, desired).length === 0) {
+    return refuseAbort(state, operation, 'has begun to distrust the old keys, which cannot be undone');
+  }
   const against = whyTooLate(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
   const { back, running, tooFar } = sortRemovals(state, operation);
   const reasons = [
     'Slipway restores the specification from before the operation',
+    ...(ofKeys === undefined ? [] : ['the rotation of keys continues: it has begun to distrust the old ones']),
     ...lowered.map(
       ({ name }) => `MachineDeployment ${name} gets ${desired.controlPlane.version}: it must not be newer than the control plane`,
     ),
@@ -82,8 +91,6 @@ function refuseAbort({ identity, recovery }: ClusterState, operation: Operation,
 
 /** Returns why an abort cannot take the control plane back to the Kubernetes version in `desired`. Empty if it can. */
 function whyTooLate(state: ClusterState, desired: DesiredCluster): readonly string[] {
-  const ofKeys = checkRotations(state, desired);
-  if (ofKeys !== undefined) return [ofKeys];
   const inPlace = noWayBackInPlace(state, desired);
   const isUpgrade = isOlder(state.desired.controlPlane.version, desired.controlPlane.version);
   return inPlace.length === 0 && !isUpgrade ? noWayBack(state, desired) : inPlace;

@@ -5,7 +5,7 @@ import { rewriteCommand } from '../kubeadm/storage-arguments.ts';
 import { templateHash } from '../rollout/machine-template.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
-import { seedOf, KEYS_PER_SEED, countRotations } from '../../api/rotate-keys.ts';
+import { advanceSecretsKey } from '../rollout/keep-keys.ts';
 
 /**
  * Safeguards that belong to the template of a worker Machine. They include networkPolicies, because the Machine needs the container
@@ -29,14 +29,10 @@ export function settleSafeguards(
       : current.controlPlane.safeguards?.[name] === true;
   const on = SAFEGUARD_NAMES.filter((name) => chosen[name] ?? usual(name));
   const rotateKeys = { ...current?.rotateKeys, ...manifest.rotateKeys };
-  const before = current?.controlPlane.secretsKey;
-  const number = chosenKey ?? (on.includes('secretsEncryption') ? (before ?? 1) : undefined);
-  // No manifest goes back to a seed that has been replaced.
-  const seed = Math.max(seedOf(before ?? 0), seedOf(number ?? 0), countRotations(rotateKeys, 'secrets'));
-  const secretsKey = number && (number % KEYS_PER_SEED) + seed * KEYS_PER_SEED;
+  const secretsKey = chosenKey ?? (on.includes('secretsEncryption') ? (current?.controlPlane.secretsKey ?? 1) : undefined);
   const firewall = asked ?? (current === undefined ? {} : current.firewall);
   const releases = Object.entries({ ...current?.runtime, ...named }).filter(([, release]) => release !== 'default');
-  return {
+  const settled = {
     ...manifest,
     ...(releases.length > 0 && controlPlane.infrastructure.ssh !== undefined && { runtime: Object.fromEntries(releases) }),
     ...(firewall !== undefined && firewall.isOff !== true && controlPlane.infrastructure.ssh !== undefined && { firewall }),
@@ -47,6 +43,7 @@ export function settleSafeguards(
       ...switchedOn(on.filter((name) => ofWorkers.includes(name))),
     })),
   };
+  return advanceSecretsKey(settled, current ?? settled);
 }
 
 function switchedOn(names: readonly SafeguardName[]): { readonly safeguards?: Safeguards } {

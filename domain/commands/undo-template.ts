@@ -1,7 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { keepSchedule } from '../backup/wanted-schedule.ts';
-import { keepProtection } from '../loss/keep-protection.ts';
 import type { Owner } from '../state/owner.ts';
+import { goBack } from './go-back.ts';
 
 /** Fields that are not part of an owner's template. An undo leaves them as they are. */
 const ofBoth = ['replicas', 'metadata', 'machineNaming', 'rollout', 'safeguards'] as const;
@@ -18,17 +18,17 @@ export function withEarlierTemplate(
   earlier: DesiredCluster,
   owner: Owner | undefined,
 ): DesiredCluster | undefined {
-  if (owner === undefined) return keepProtection(keepSchedule(earlier, current), current);
+  if (owner === undefined) return goBack(keepSchedule(earlier, current), current);
   if (owner.role === 'control-plane') {
     if (earlier.controlPlane.name !== owner.name) return undefined;
-    return keepProtection({ ...current, controlPlane: keeping(earlier.controlPlane, current.controlPlane, ofControlPlane) }, current);
+    return goBack({ ...current, controlPlane: keeping(earlier.controlPlane, current.controlPlane, ofControlPlane) }, current);
   }
   const before = earlier.machineDeployments.find(({ name }) => name === owner.name);
   if (before === undefined) return undefined;
   const machineDeployments = current.machineDeployments.map((deployment) =>
     deployment.name === owner.name ? keeping(before, deployment, ofDeployment) : deployment,
   );
-  return keepProtection({ ...current, machineDeployments }, current);
+  return goBack({ ...current, machineDeployments }, current);
 }
 
 /** Returns a copy of `earlier` in which the listed fields have their values from `current`. */

@@ -1,16 +1,17 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { roomInRecovery } from '../recovery/plan-recovery.ts';
+import { nextRotation } from '../rollout/rotate-keys.ts';
 import { startAutomatic } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { settleAborted } from '../steps/take-back.ts';
-import { hasStage } from '../state/operation-kinds.ts';
+import { hasRank, hasStage } from '../state/operation-kinds.ts';
 import { blockOperation, withOperation } from '../state/update-state.ts';
 import type { Evidence } from '../state/evidence.ts';
 import { forgetDrift } from '../state/forget-health.ts';
 import { type Operation, type OperationPhase, onFailureOf } from '../state/operation.ts';
 import { operationOfOwner, ownerOfStep, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
-import { findDesired, mapOwners, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
+import { findDesired, mapOwners, ownerOf, ownerOfControlPlane, ownersIn, type Owner } from '../state/owner.ts';
 import { touchesOwner, withScopeOf, includesOwner, type Scope } from '../state/scope.ts';
 import { lacksMachines } from './name-machines.ts';
 import type { ClusterStepPlan } from './plan-steps.ts';
@@ -62,7 +63,15 @@ export function concludeOperation(state: ClusterState, id: string, plan: StepPla
   const ended = continueInWindow(succeed(end('Succeeded', forgetDrift(state)), operation, plan), operation, now);
   // A recovery does not wait for hosts, because neither backups nor remediations run while it is open.
   const reason = `${id} had too few hosts for all replicas`;
-  return lacking.reduce((before, owner) => startAutomatic(before, { verb: 'scale', scope: [owner], reason, now }), ended);
+  const scaling = lacking.reduce((before, owner) => startAutomatic(before, { verb: 'scale', scope: [owner], reason, now }), ended);
+  return hasRank(operation, 'recovery') ? continueRotation(scaling, id, now) : scaling;
+}
+
+/** Starts an operation for the rotation of keys that a recovery has left, unless another one has the control plane. */
+function continueRotation(state: ClusterState, recovery: string, now: number): ClusterState {
+  const owner = ownerOfControlPlane(state.desired);
+  if (nextRotation(state) === undefined || operationOfOwner(state, owner) !== undefined) return state;
+  return startAutomatic(state, { verb: 'apply', scope: [owner], reason: `the rotation of keys continues after ${recovery}`, now });
 }
 
 /**

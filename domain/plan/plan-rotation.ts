@@ -2,6 +2,7 @@ import { ROTATED_KEYS } from '../../api/rotate-keys.ts';
 import { nextRotation, namesIn, phaseId } from '../rollout/rotate-keys.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { KeyRotation } from '../state/key-rotation.ts';
+import { hasRank } from '../state/operation-kinds.ts';
 import type { Operation } from '../state/operation.ts';
 import { type LanePlan, controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
 import { isStaying } from '../state/machine.ts';
@@ -9,10 +10,13 @@ import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
 import { planInPlace, planLogin } from './plan-in-place.ts';
 import { startAll } from './step-plan.ts';
 
-/** Plans the next phase of a rotation of keys. A phase visits all Machines, so it waits until nothing else changes them. */
+/**
+ * Plans the next phase of a rotation of keys. A phase visits all Machines, so it waits until nothing else changes them. A recovery leaves
+ * the rotation to the operation that follows it, so that no phase can block the recovery.
+ */
 export function planRotation(state: ClusterState, operation: Operation): LanePlan {
   const rotation = nextRotation(state);
-  if (rotation === undefined) return { start: [], waiting: [] };
+  if (rotation === undefined || (hasRank(operation, 'recovery') && namesIn(rotation.to).length > 0)) return { start: [], waiting: [] };
   const step = {
     kind: 'RotateKeys',
     purpose: 'keys',

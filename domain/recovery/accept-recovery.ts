@@ -17,6 +17,7 @@ import { type RecoveryLayout, isNewNode } from './decide-recovery.ts';
 import { type Restorable, restoredSpecification } from './restorable.ts';
 import { webhooksNote } from './webhooks/put-back.ts';
 import { rememberParts } from '../rollout/template-parts.ts';
+import { secretsKeyAfterRestore } from '../rollout/keep-keys.ts';
 import { keysAfterRestore } from '../rollout/rotate-keys.ts';
 import { rememberClaims } from '../state/former-claims.ts';
 import { atNewEndpoint } from './moved-hosts.ts';
@@ -59,7 +60,7 @@ export function acceptRecovery(
     infrastructureReady: state.infrastructureReady && layout.isEndpointDown !== true && layout.newEndpoint === undefined,
     published: {
       ...wantedPublished(desired, { version: kubernetesVersion }),
-      ...defined({ egress, firewall, detector, secretsKey: restorable.desired.controlPlane.secretsKey?.toString() }),
+      ...defined({ egress, firewall, detector, secretsKey: secretsKeyAfterRestore(desired, restorable.desired) }),
     },
     // The backup's etcd snapshot already contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,

@@ -5,10 +5,9 @@ import type { FieldOverride } from '../state/cluster-state.ts';
 import { type Machine, joinedControlPlanes } from '../state/machine.ts';
 import type { Recovery } from '../state/recovery.ts';
 import { keepSchedule } from '../backup/wanted-schedule.ts';
-import { keepProtection } from '../loss/keep-protection.ts';
+import { goBack } from '../commands/go-back.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { isReachedAtMachine } from '../../api/own-endpoint.ts';
-import { seedOf } from '../../api/rotate-keys.ts';
 
 /** The metadata of a backup and the cluster specification stored in it, from which a recovery starts. */
 export type Restorable = Recovery['backup'] & {
@@ -35,19 +34,9 @@ export function atVersions(desired: DesiredCluster, version: string): DesiredClu
 
 /** Returns the specification of a cluster that is recovered under its own name. It keeps its endpoint, runtime, rotated keys and protection. */
 export function restoredSpecification(current: DesiredCluster, backup: Restorable): DesiredCluster {
-  const { endpoint, rotateKeys, runtime } = current;
-  const { secretsKey = 0 } = current.controlPlane;
-  const {
-    endpoint: _former,
-    controlPlane,
-    ...rest
-  } = atVersions(keepProtection(keepSchedule(backup.desired, current), current), backup.kubernetesVersion);
-  const hasNewSeed = controlPlane.secretsKey !== undefined && seedOf(secretsKey) > seedOf(controlPlane.secretsKey);
-  const desired = {
-    ...rest,
-    ...defined({ endpoint, rotateKeys, runtime }),
-    controlPlane: hasNewSeed ? { ...controlPlane, secretsKey } : controlPlane,
-  };
+  const { endpoint, runtime } = current;
+  const { endpoint: _former, ...rest } = atVersions(goBack(keepSchedule(backup.desired, current), current), backup.kubernetesVersion);
+  const desired = { ...rest, ...defined({ endpoint, runtime }) };
   return isReachedAtMachine(desired) ? { ...desired, controlPlane: { ...desired.controlPlane, replicas: 1 } } : desired;
 }
 

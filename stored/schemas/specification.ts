@@ -381,6 +381,7 @@ export const desiredCluster = objectOf<DesiredCluster>()({
   egress: clusterEgress.exactOptional(),
   firewall: firewall.exactOptional(),
   rotateKeys: rotateKeys.exactOptional(),
+  secretsSeed: z.number().exactOptional(),
   runtime: runtime.exactOptional(),
   oidc: oidcLogin.exactOptional(),
   mirror: clusterMirror.exactOptional(),

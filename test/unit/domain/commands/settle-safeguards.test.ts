@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { compareDesired, describeChange } from '../../../../api/compare/compare-desired.ts';
 import type { DesiredCluster, DesiredControlPlane } from '../../../../api/desired-cluster.ts';
 import { SAFEGUARD_NAMES } from '../../../../api/safeguards.ts';
-import { withDesired } from '../../../../domain/commands/change-cluster.ts';
 import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.ts';
 import { planInPlace } from '../../../../domain/plan/plan-in-place.ts';
 import { templateHash } from '../../../../domain/rollout/machine-template.ts';
@@ -101,11 +100,12 @@ describe('the encryption of Secrets', () => {
     expect(applying(atRest(replacing.desired), choosing({ secretsKey: 1 })).action).toBe('accept');
   });
 
-  test('rotating the encryption key for Secrets replaces no Machine, and can be reverted halfway', () => {
+  test('rotating the encryption key for Secrets replaces no Machine, and a revert halfway takes yet another key', () => {
     const rotating = accepted(applying(newer, choosing({ secretsKey: 2 })));
-    expect(running(settle(rotating, now))).toMatchObject([{ kind: 'RotateSecretsKey', brings: '2' }]);
+    expect(running(settle(rotating, now))).toMatchObject([{ kind: 'RotateSecretsKey', brings: '10002' }]);
     expect(finish(rotating).machines).toEqual(newer.machines);
-    expect(planInPlace(withDesired(rotating, newer.desired), undefined).start).toMatchObject([{ kind: 'RotateSecretsKey', brings: '1' }]);
+    const reverted = accepted(applying(rotating, choosing({ secretsKey: 1 })));
+    expect(planInPlace(reverted, undefined).start).toMatchObject([{ kind: 'RotateSecretsKey', brings: '20001' }]);
   });
 });
 
