@@ -20,6 +20,9 @@ const UPGRADE_CHOICES = ['in-place', 'replace'] as const;
 /** On a Cluster: "iptables" (the default) or "nftables". Cluster API has no field for it. */
 export const KUBE_PROXY_MODE_ANNOTATION = 'slipway.dev/kube-proxy-mode';
 
+/** On any object. "true": `${…}` inside its YAML texts are references too. "false": it has no references. */
+export const REFERENCES_ANNOTATION = 'slipway.dev/references';
+
 /** Cluster API's annotations of a Machine. Only their presence counts, not their value. */
 export const MACHINE_ANNOTATIONS = {
   deleteFirst: 'cluster.x-k8s.io/delete-machine',

@@ -1,6 +1,8 @@
 import { defined } from '../api/defined.ts';
+import { CLOUD_VARIABLES } from '../api/generate/clouds.ts';
 import type { RenderTemplates } from '../api/go-template.ts';
 import { describeOldNode } from '../api/node-version.mjs';
+import type { ReadReference } from '../api/read/fill-references.ts';
 import { describeProblem } from '../api/read/manifest-problem.ts';
 import { parseFiles } from '../api/read/parse-files.ts';
 import { needsBackups } from '../domain/backup/wanted-schedule.ts';
@@ -12,6 +14,7 @@ import { prepareKeyFile } from './backup/key-folder.ts';
 import { fetchBackupReport } from './backup/request.ts';
 import { saveKeys } from './backup/save-keys.ts';
 import { fetchPlan } from './change/fetch-plan.ts';
+import { referenceReader } from './change/read-references.ts';
 import { refuseDoubtfulRemovals } from './change/refuse-removals.ts';
 import { sealSecrets } from './change/seal-secrets.ts';
 import { sendApply } from './change/send-apply.ts';
@@ -87,10 +90,21 @@ const renderTemplates: RenderTemplates = async (jobs) => {
   return helmRenderer((flags) => spawnSetup(flags, 'ignore'))(jobs);
 };
 
+/** A program may apply a stranger's manifest while nobody watches, so by default a manifest reads only the clouds' credentials. */
+function referencesOf({ variables, folder, onWarning }: ApplyOptions): ReadReference {
+  return referenceReader({
+    variables: variables ?? Object.fromEntries(CLOUD_VARIABLES.map((name) => [name, process.env[name]])),
+    advise: (name) =>
+      variables === undefined && CLOUD_VARIABLES.includes(name) ? `export ${name}=…` : 'pass it in the option "variables"',
+    folderOf: () => folder ?? { reason: 'Forbidden', message: 'the manifest may read no file', expected: 'set the option "folder"' },
+    tell: (notice) => onWarning?.(notice),
+  });
+}
+
 async function apply(session: TemporalSession, text: string, options: ApplyOptions): Promise<Accepted> {
   const { reason, force, resume, allowDataLoss, onWarning } = options;
   const source = 'manifest';
-  const parsed = await parseFiles([{ text, source }], renderTemplates);
+  const parsed = await parseFiles([{ text, source }], renderTemplates, { readReference: referencesOf(options) });
   if (!parsed.ok) throw new InvalidManifestError({ what: parsed.problems.map(describeProblem).join('\n') });
   const [manifest] = parsed.manifests;
   if (manifest === undefined || parsed.fleet !== undefined) {

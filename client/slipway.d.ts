@@ -27,6 +27,13 @@ export type ApplyOptions = Options & {
   readonly resume?: boolean;
   /** Like --allow-data-loss: deletes the data of the Machines and Helm releases that this apply removes. Default: false. */
   readonly allowDataLoss?: boolean;
+  /**
+   * Values for `${NAME}` in the manifest's secrets; pass `process.env` if you trust the manifest. Default: this process's HCLOUD_TOKEN,
+   * PROXMOX_TOKEN, OS_APPLICATION_CREDENTIAL_ID and OS_APPLICATION_CREDENTIAL_SECRET.
+   */
+  readonly variables?: Readonly<Record<string, string | undefined>>;
+  /** Lets the manifest read any of this user's files with `${file:PATH}`; relative paths begin here. Default: it reads none. */
+  readonly folder?: string;
   readonly onWarning?: (warning: string) => void;
 };
 

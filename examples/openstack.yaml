@@ -1,21 +1,24 @@
 # A cluster on OpenStack: three control planes in three zones, two workers, and two servers for the endpoint. Slipway makes the
 # network, the servers and their floating IPs, and removes them with the cluster.
 #
-# Fill in the credential, flavors, image and zones. The worker's host needs the program "openstack". Then:
+# Fill in auth_url, flavors, image and zones. The worker's host needs the program "openstack". Then:
 #
+#   export OS_APPLICATION_CREDENTIAL_ID=… OS_APPLICATION_CREDENTIAL_SECRET=…
 #   slipway apply -f openstack.yaml
 apiVersion: v1
 kind: Secret
 metadata:
   name: openstack-credentials
+  annotations:
+    slipway.dev/references: "true"
 stringData:
   clouds.yaml: |
     clouds:
       openstack:
         auth:
           auth_url: https://keystone.example.com:5000/v3
-          application_credential_id: FILL-IN
-          application_credential_secret: FILL-IN
+          application_credential_id: ${OS_APPLICATION_CREDENTIAL_ID}
+          application_credential_secret: ${OS_APPLICATION_CREDENTIAL_SECRET}
 ---
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: Cluster

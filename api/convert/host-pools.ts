@@ -11,6 +11,7 @@ import {
   type Provisioner,
   type WantedHost,
 } from '../host-pool.ts';
+import { isFilledIn, type ManifestDocument } from '../read/manifest-document.ts';
 import { readSigningKey } from '../read/openpgp-key.ts';
 import { readSecretText } from '../read/provided-data.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
@@ -55,10 +56,10 @@ export const convertHostPools = (resources: readonly Resource[]): readonly Wante
 
 /** Returns a manifest's host pools that have a provisioner, including the pool that Slipway derives from an OpenStackCluster. */
 export const convertProvisionedPools = (resources: readonly Resource[]): readonly ProvisionedPool[] => {
-  const pools = ofKind(resources, 'SSHHostPool').flatMap(({ name, manifest }): readonly ProvisionedPool[] => {
+  const pools = ofKind(resources, 'SSHHostPool').flatMap(({ name, manifest, document }): readonly ProvisionedPool[] => {
     if (manifest?.spec.provisioner === undefined) return [];
     const { user = DEFAULT_HOST.user, port = DEFAULT_HOST.port, nodeNetwork } = manifest.spec;
-    const provisioner = convertProvisioner(resources, manifest.spec.provisioner);
+    const provisioner = convertProvisioner(resources, manifest.spec.provisioner, document);
     const jump = convertJumpHost(resources, manifest.spec);
     // The schema requires both keys of a provisioner's jump host.
     const jumpHost = jump && { hostKey: '', privateKey: '', ...jump };
@@ -68,12 +69,17 @@ export const convertProvisionedPools = (resources: readonly Resource[]): readonl
   return withOpenStackPool(resources, pools, (given) => convertProvisioner(resources, given));
 };
 
-const convertProvisioner = (resources: readonly Resource[], given: NonNullable<PoolSpec['provisioner']>): Provisioner => ({
+const convertProvisioner = (
+  resources: readonly Resource[],
+  given: NonNullable<PoolSpec['provisioner']>,
+  pool?: ManifestDocument,
+): Provisioner => ({
   command: given.command,
   args: given.args ?? [],
-  env: (given.env ?? []).map(({ name, value = '', valueFrom }) =>
-    valueFrom === undefined ? { name, value } : { name, value: readText(resources, valueFrom.secretKeyRef), isSecret: true },
-  ),
+  env: (given.env ?? []).map(({ name, value = '', valueFrom }, index) => {
+    if (valueFrom !== undefined) return { name, value: readText(resources, valueFrom.secretKeyRef), isSecret: true };
+    return { name, value, ...(pool && isFilledIn(pool, ['spec', 'provisioner', 'env', index, 'value']) && { isSecret: true as const }) };
+  }),
   parameters: given.parameters ?? {},
   minMachines: given.minMachines ?? DEFAULT_PROVISIONER.minMachines,
   maxMachines: given.maxMachines ?? DEFAULT_PROVISIONER.maxMachines,

@@ -33,6 +33,13 @@ export const CLOUDS: Readonly<Record<'hetzner' | 'proxmox', Cloud>> = {
   },
 };
 
+/** The variables that generated manifests and recipes refer to. */
+export const CLOUD_VARIABLES: readonly string[] = [
+  ...Object.values(CLOUDS).map(({ variable }) => variable),
+  'OS_APPLICATION_CREDENTIAL_ID',
+  'OS_APPLICATION_CREDENTIAL_SECRET',
+];
+
 export type CloudName = keyof typeof CLOUDS;
 
 export const isCloud = (name: string | undefined): name is CloudName => name !== undefined && Object.hasOwn(CLOUDS, name);

@@ -26,7 +26,7 @@ export type GenerateOptions = {
   /** Instead of `controlPlaneEndpoint`: an unused address that the control planes hold themselves. */
   readonly virtualAddress?: string;
   /** With ssh: the cloud whose provisioner makes the hosts. `parameters` replace its defaults. */
-  readonly cloud?: { readonly name: CloudName; readonly token: string; readonly parameters: Fields };
+  readonly cloud?: { readonly name: CloudName; readonly parameters: Fields };
 };
 
 /**
@@ -157,7 +157,7 @@ const inPool = (pool: string, cloud: CloudName): typeof HOSTS => ({
   ...(CLOUDS[cloud].balances && { infrastructureSpec: { loadBalancer: { pool } } }),
 });
 
-/** Returns the pool of a cloud, with room for twice the Machines, and the Secret with its token. */
+/** Returns the pool of a cloud, with room for twice the Machines, and a Secret that refers to the variable with its token. */
 const makePool = (
   metadata: { readonly name: string; readonly namespace: string },
   cloud: NonNullable<GenerateOptions['cloud']>,
@@ -178,7 +178,7 @@ const makePool = (
       metadata,
       spec: { provisioner, ...defined({ nodeNetwork: parameters['network'] }) },
     },
-    { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, name: secret }, stringData: { token: cloud.token } },
+    { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, name: secret }, stringData: { token: `\${${variable}}` } },
   ];
 };
 

@@ -13,6 +13,8 @@ export type ManifestDocument = {
   /** Position of the YAML document in its file, from 1. Empty documents are not counted. */
   readonly number: number;
   readonly value: Readonly<Record<string, unknown>>;
+  /** `value` before its references were filled in; undefined if it has none. */
+  readonly written?: Readonly<Record<string, unknown>>;
   /** Returns the line and column of the value at a YAML path. If the path is missing, points to the closest parent key that exists. */
   readonly locate: (path: Path) => Position;
   /** Returns the line and column of the key at a YAML path. */
@@ -42,6 +44,12 @@ export const valueAt = (document: ManifestDocument | undefined, path: Path): unk
 export const textAt = (document: ManifestDocument | undefined, path: Path): string | undefined => {
   const value = valueAt(document, path);
   return typeof value === 'string' ? value : undefined;
+};
+
+/** True if the text at a path has a value from a variable or a file. */
+export const isFilledIn = (document: ManifestDocument, path: Path): boolean => {
+  const written = valueIn(document.written, path);
+  return typeof written === 'string' && written.includes('${') && written !== valueAt(document, path);
 };
 
 export const numberAt = (document: ManifestDocument | undefined, path: Path): number | undefined => {
@@ -98,7 +106,7 @@ const withNames = ({ document, path }: Place): Path =>
 export const showValueAt = (document: ManifestDocument, path: Path): string | undefined => {
   const [value, origin] = [valueAt(document, path), document.originOf?.(path)];
   const isSecretVariable = origin?.path.includes('variables') === true && showValue(withNames(origin), value) === HIDDEN;
-  const shown = isSecretVariable ? HIDDEN : showValue(withNames({ document, path }), value);
+  const shown = isSecretVariable || isFilledIn(document, path) ? HIDDEN : showValue(withNames({ document, path }), value);
   if (shown === HIDDEN || (typeof value !== 'number' && typeof value !== 'boolean')) return shown;
   // YAML reads 1.10 as 1.1 and 0644 as 420, and rounds long numbers.
   const written = origin ?? { document, path };

@@ -8,6 +8,7 @@ import { parseDuration } from '../validation/durations.ts';
 import { checkDuplicates } from '../validation/references.ts';
 import { notUsed } from '../validation/warning.ts';
 import { listProblems } from './check-manifest.ts';
+import { fillReferences, readNoReference, type ReadReference } from './fill-references.ts';
 import { problemAt, type ManifestDocument } from './manifest-document.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
 import { findEmptyFiles, findJoinedFiles, findMistypedAddons, type MissingInput } from './missing-input.ts';
@@ -33,17 +34,20 @@ export type ParsedFiles = (Parsed & { readonly missing: readonly MissingInput[] 
 
 /**
  * Reads the manifests of one cluster or of a fleet. Returns the problems of all clusters at once, instead of throwing.
- * @param skipped the files in the same folders that the caller has not read
+ * @param options.skipped the files in the same folders that the caller has not read
  */
 export const parseFiles = async (
   files: readonly ManifestText[],
   render: RenderTemplates,
-  skipped: readonly MissingInput[] = [],
+  {
+    skipped = [],
+    readReference = readNoReference,
+  }: { readonly skipped?: readonly MissingInput[]; readonly readReference?: ReadReference } = {},
 ): Promise<ParsedFiles> => {
   const read = readFiles(files);
   const empty = findEmptyFiles(files, read.documents);
   const missing = [...skipped, ...empty, ...findJoinedFiles(files, read), ...findMistypedAddons(read)];
-  const parsed = await parseClusters(read, { source: files[0]?.source, render, missing });
+  const parsed = await parseClusters(read, { source: files[0]?.source, render, missing, readReference });
   if (!parsed.ok) return parsed;
   const ofEmpty = empty.map(({ source, why, remedy }) =>
     problemOfText({ source, wrong: notUsed(`the file ${why}`, `${remedy}, or leave it out`) }),
@@ -60,18 +64,23 @@ const findUnselecting = ({ cluster, documents }: ClusterManifest): readonly Miss
     return [{ source: document.source ?? '', ...reason, kinds: [kindOf(document)], names: [nameOf(document)], selector }];
   });
 
-const parseClusters = async (
-  read: ReadDocuments,
-  {
-    source,
-    render,
-    missing,
-  }: { readonly source: string | undefined; readonly render: RenderTemplates; readonly missing: readonly MissingInput[] },
-): Promise<Parsed | Refused> => {
+type Reading = {
+  readonly source: string | undefined;
+  readonly render: RenderTemplates;
+  readonly missing: readonly MissingInput[];
+  readonly readReference: ReadReference;
+};
+
+const parseClusters = async (read: ReadDocuments, { source, render, missing, readReference }: Reading): Promise<Parsed | Refused> => {
   const heads = read.documents.filter((document) => ['Cluster', 'Fleet'].includes(kindOf(document)));
   const others = read.documents.filter((document) => kindOf(document) !== 'Fleet');
   const clusters = heads.filter((document) => kindOf(document) === 'Cluster');
-  const parse = (manifests: readonly ReadDocuments[]) => parseEach(manifests, source);
+  const parse = (manifests: readonly ReadDocuments[]): Parsed | Refused => {
+    const filled = manifests.map((manifest) => fillReferences(manifest, readReference));
+    const unresolved = filled.flatMap((manifest) => manifest.unresolved);
+    if (unresolved.length === 0) return parseEach(filled, source);
+    return { ok: false, problems: listProblems([...filled.flatMap(({ problems }) => problems), ...unresolved]) };
+  };
   if (clusters.length === 0 || heads.length === 1) return parse([await expandTopologies({ ...read, documents: others }, render)]);
 
   // The document that cannot be read may be one that many clusters need, so their checks would only mislead.

@@ -1,8 +1,9 @@
-import { checkManifest, listWarnings } from './check-manifest.ts';
+import { checkManifest, listProblems, listWarnings } from './check-manifest.ts';
 import { convertHostPools, convertProvisionedPools } from '../convert/host-pools.ts';
 import { convertProbes } from '../convert/probes.ts';
 import type { ProvisionedPool, WantedHost } from '../host-pool.ts';
 import type { PoolProbes } from '../probe.ts';
+import { fillReferences, readNoReference, type ReadReference } from './fill-references.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
 import { problemOfText } from './text-problem.ts';
 import { readDocuments } from './yaml-documents.ts';
@@ -23,8 +24,12 @@ export type HostPoolsResult =
  * the file refuses all of it. Returns problems instead of throwing.
  * @param options.source the file's name, for messages
  */
-export const parseHostPools = (text: string, { source }: { readonly source?: string } = {}): HostPoolsResult => {
-  const read = readDocuments(text, source);
+export const parseHostPools = (
+  text: string,
+  { source, readReference = readNoReference }: { readonly source?: string; readonly readReference?: ReadReference } = {},
+): HostPoolsResult => {
+  const read = fillReferences(readDocuments(text, source), readReference);
+  if (read.unresolved.length > 0) return { ok: false, problems: listProblems([...read.problems, ...read.unresolved]) };
   const lacking: Wrong = {
     reason: 'Required value',
     message: read.documents.length === 0 ? 'the file is empty' : 'the file has no SSHHostPool',

@@ -19,6 +19,7 @@ const SECRET_FIELDS = new Set([
   'token',
   'httpHeaders',
   'clientSecret',
+  'valuesTemplate',
 ]);
 /** Fields inside {@link SECRET_FIELDS} that hold no secret. Their values are shown, because they help to find a mistake. */
 const HARMLESS_FIELDS = new Set(['path', 'owner', 'permissions', 'encoding', 'append', 'name', 'shell', 'groups']);

@@ -2,6 +2,7 @@ import {
   DELETION_PROTECTION_ANNOTATION,
   ALLOW_DATA_LOSS_ANNOTATION,
   KUBE_PROXY_MODE_ANNOTATION,
+  REFERENCES_ANNOTATION,
   UPGRADE_ANNOTATION,
   isMachineAnnotation,
   MACHINE_ANNOTATIONS,
@@ -49,6 +50,7 @@ const isOfClusterApi = (key: string): boolean => /(^|\.)cluster\.x-k8s\.io(\/|$)
 
 /** Returns a warning for an annotation that has no effect, so that a misspelt annotation is not silently ignored. */
 const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined => {
+  if (key === REFERENCES_ANNOTATION) return undefined;
   if (kind === 'HelmChartProxy') return OF_PROXY.includes(key) ? undefined : judgeOther(key, OF_PROXY);
   const known = kind === 'Cluster' ? OF_CLUSTER : OF_OWNER;
   if (known.includes(key)) return undefined;
@@ -140,9 +142,11 @@ export const findIgnoredMetadata = ({ kind, document }: Resource): readonly Warn
     [...meta, 'annotations'],
   ]);
   return paths
-    // Gives no warning for the cluster-name label and the label for `clusterctl move`, because every object may have them.
+    // Gives no warning for the keys that every object may have.
     .filter((path) =>
-      Object.keys(textsAt(document, path)).some((key) => key !== CLUSTER_LABEL && key !== MOVE_LABEL && key !== ONLY_ANNOTATION[kind]),
+      Object.keys(textsAt(document, path)).some(
+        (key) => ![CLUSTER_LABEL, MOVE_LABEL, REFERENCES_ANNOTATION, ONLY_ANNOTATION[kind]].includes(key),
+      ),
     )
     .map((path) => ({
       path,

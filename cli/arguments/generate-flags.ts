@@ -36,7 +36,7 @@ export function addGenerateFlags(command: Command): Command {
     .addOption(
       new Option(
         '-i, --infrastructure <provider>',
-        'where the machines come from: docker creates containers, ssh uses your own hosts, and a cloud needs HCLOUD_TOKEN or PROXMOX_TOKEN',
+        "where the machines come from: docker creates containers, ssh uses your own hosts, and a cloud's manifest refers to HCLOUD_TOKEN or PROXMOX_TOKEN",
       )
         .choices(['docker', 'ssh', ...Object.keys(CLOUDS)])
         .default('docker'),
@@ -94,16 +94,14 @@ export async function generateFrom(name: string, { targetNamespace: namespace, .
   }
 }
 
-/** @throws UsageError if the cloud's token or a parameter that it needs is missing */
+/** @throws UsageError if a parameter that the cloud needs is missing */
 function readCloud({ infrastructure: name, parameter = [], virtualAddress }: GenerateFlags): GenerateOptions['cloud'] {
   if (!isCloud(name)) {
     if (parameter.length > 0) throw new UsageError({ what: '--parameter is only for clouds', next: ['add --infrastructure with one'] });
     return undefined;
   }
-  const { variable, needs, balances } = CLOUDS[name];
+  const { needs, balances } = CLOUDS[name];
   const refuse = (what: string, next: string) => new UsageError({ what, next: [next, `docs/${name}.md has an example`] });
-  const token = process.env[variable];
-  if (!token) throw refuse(`the variable ${variable} is not set`, `export ${variable}=…   (the manifest will have it in a Secret)`);
   if (balances && virtualAddress !== undefined) throw refuse(`the endpoint at ${name} is its load balancer`, 'leave out --virtual-address');
   const entries = parameter.map((text) => {
     const [, key, value] = /^(\w+)=(.+)$/.exec(text) ?? [];
@@ -113,7 +111,7 @@ function readCloud({ infrastructure: name, parameter = [], virtualAddress }: Gen
   });
   const missing = needs.find((needed) => !entries.some(([key]) => key === needed));
   if (missing !== undefined) throw refuse(`${name} needs the parameter ${missing}`, `add --parameter ${missing}=…`);
-  return { name, token, parameters: Object.fromEntries(entries) };
+  return { name, parameters: Object.fromEntries(entries) };
 }
 
 export type ClusterFlags = { readonly cluster: string; readonly targetNamespace?: string };

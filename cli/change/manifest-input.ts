@@ -1,17 +1,19 @@
 import { createReadStream, existsSync, globSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { defined } from '../../api/defined.ts';
 import type { DesiredFleet } from '../../api/fleet.ts';
 import type { RenderTemplates } from '../../api/go-template.ts';
 import { LIMITS } from '../../api/limits.ts';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
+import type { ReadReference } from '../../api/read/fill-references.ts';
 import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
 import type { MissingInput } from '../../api/read/missing-input.ts';
 import { type ClusterManifest, parseFiles } from '../../api/read/parse-files.ts';
 import { problemOfText } from '../../api/read/text-problem.ts';
 import type { ManifestText } from '../../api/read/yaml-documents.ts';
 import type { Wrong } from '../../api/validation/wrong.ts';
+import { referenceReader } from '../../client/change/read-references.ts';
 import { InvalidManifestError, messageOf, UsageError } from '../../client/errors.ts';
 import { sendRequest } from '../../config/http.mjs';
 import type { FileFlags } from '../flags.ts';
@@ -162,6 +164,28 @@ export async function checkMissingInput(read: ReadManifests): Promise<void> {
 /** Renders the templates of ClusterClasses. Loads the code for helm only if there are some. */
 export const renderTemplates: RenderTemplates = async (jobs) => (await import('./render-templates.ts')).renderWithHelm(jobs);
 
+const fromUrl: Wrong = {
+  reason: 'Forbidden',
+  message: 'a manifest from a URL may not read your variables and files',
+  expected: 'download it, check what it refers to, and name the file',
+};
+
+/** Returns the reader for the references in these files. It prints the name of each variable and file that it reads. */
+export function referencesOf(files: readonly Named[]): ReadReference {
+  const read = referenceReader({
+    variables: process.env,
+    advise: (variable) => `export ${variable}=…`,
+    // A pipe, such as that of <(sops -d prod.yaml), has no folder of its own.
+    folderOf: (source) => (/^\/(dev\/(fd|stdin)|proc)\b/.test(source) ? '.' : dirname(source)),
+    tell: writeStory,
+  });
+  return (reference, document, path) => {
+    // The patches of a ClusterClass can put text from any of the files into an object.
+    const sources = document.originOf === undefined ? [document] : files;
+    return sources.some(({ source = '' }) => isUrl(source)) ? fromUrl : read(reference, document, path);
+  };
+}
+
 /**
  * Parses manifests and prints warnings to stderr. With `only`, returns the manifest of that cluster as if it were alone.
  * @throws InvalidManifestError after printing all problems; UsageError if there is no cluster of that name
@@ -171,7 +195,7 @@ export async function parseOrExplain(
   only?: string,
   skipped: readonly MissingInput[] = [],
 ): Promise<ReadManifests> {
-  const result = await parseFiles(files, renderTemplates, skipped);
+  const result = await parseFiles(files, renderTemplates, { skipped, readReference: referencesOf(files) });
   if (!result.ok) throw explainProblems(files, result.problems);
   tellWarnings(result.warnings);
   const [first, ...more] = result.manifests.filter(({ cluster }) => only === undefined || cluster.name === only);

@@ -19,7 +19,7 @@ export function register(command: Command): void {
     .option(...onlyClusterFlag)
     .option('--force', 'plan as for apply --force, which overrides values that other commands have set')
     .option('--rehearse', "also start the manifest's etcd and API server on a temporary backup, and read every object")
-    .option('--expand', 'only print the manifest, Secrets included, with its ClusterClass expanded into plain objects')
+    .option('--expand', 'only print the manifest with its ClusterClass expanded into plain objects; Secrets stay as written')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))
     .action(async (flags: PlanFlags & FileFlags & { readonly expand?: true; readonly rehearse?: true }) => {
       const read = await readClusters(flags);
@@ -27,7 +27,7 @@ export function register(command: Command): void {
       if (flags.expand) {
         const documents = manifests.flatMap((manifest) => manifest.documents);
         // Prints an object once, even if several clusters share it.
-        const texts = new Set(documents.map(({ value }) => stringify(value, { version: '1.1', lineWidth: 0 })));
+        const texts = new Set(documents.map(({ value, written = value }) => stringify(written, { version: '1.1', lineWidth: 0 })));
         return writeDocument([...texts].join('---\n').trimEnd());
       }
       await checkMissingInput(read);

@@ -11,7 +11,7 @@ import { type HostWithKey, describeWanted, unlockHosts } from '../../client/host
 import { shellWord } from '../../client/shell-word.ts';
 import type { ListedHost, ListProblem } from '../../domain/hosts/import/listed-host.ts';
 import { parseHostList } from '../../domain/hosts/import/parse-host-list.ts';
-import { explainProblems, tellWarnings } from '../change/manifest-input.ts';
+import { explainProblems, referencesOf, tellWarnings } from '../change/manifest-input.ts';
 import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 import { passphrasePrompt } from './passphrase-prompt.ts';
@@ -47,7 +47,7 @@ async function readPools(
   if ((ownLogin ?? group) !== undefined) {
     throw new UsageError({ what: '--own-login and --group do not apply to an SSHHostPool', unchanged: 'no host was added' });
   }
-  const result = parseHostPools(text, { source });
+  const result = parseHostPools(text, { source, readReference: referencesOf([{ source }]) });
   if (!result.ok) throw explainProblems([{ source }], result.problems);
   tellWarnings(result.warnings);
   const common =

@@ -1,6 +1,6 @@
 ---
 # Hetzner's cloud controller gives Nodes their addresses and zones, and each Service of type LoadBalancer a load balancer.
-# Before you apply this, fill in the token at the end, and check the location. Also add this to every nodeRegistration: those of the
+# Before you apply this, export HCLOUD_TOKEN, and check the location. Also add this to every nodeRegistration: those of the
 # KubeadmControlPlane's initConfiguration and joinConfiguration, and that of each KubeadmConfigTemplate.
 #
 #   kubeletExtraArgs:
@@ -57,4 +57,4 @@ stringData:
       name: hcloud
       namespace: kube-system
     stringData:
-      token: "FILL-IN"
+      token: "${HCLOUD_TOKEN}"

@@ -1,8 +1,8 @@
 ---
 # OpenStack's cloud controller gives Nodes their addresses and zones, and each Service of type LoadBalancer a load balancer
 # of Octavia.
-# Before you apply this, fill in the credential at the end. Also add this to every nodeRegistration: those of the
-# KubeadmControlPlane's initConfiguration and joinConfiguration, and that of each KubeadmConfigTemplate.
+# Before you apply this, fill in auth-url and export the two variables at the end. Also add this to every nodeRegistration: those of
+# the KubeadmControlPlane's initConfiguration and joinConfiguration, and that of each KubeadmConfigTemplate.
 #
 #   kubeletExtraArgs:
 #     - {name: cloud-provider, value: external}
@@ -11,6 +11,8 @@ kind: HelmChartProxy
 metadata:
   name: openstack-cloud-controller
   namespace: "${NAMESPACE}"
+  annotations:
+    slipway.dev/references: "true"
 spec:
   clusterSelector:
     matchLabels:
@@ -28,5 +30,5 @@ spec:
     cloudConfig:
       global: # becomes the Secret cloud-config in kube-system
         auth-url: https://keystone.example.com:5000/v3
-        application-credential-id: "FILL-IN"
-        application-credential-secret: "FILL-IN"
+        application-credential-id: "${OS_APPLICATION_CREDENTIAL_ID}"
+        application-credential-secret: "${OS_APPLICATION_CREDENTIAL_SECRET}"

@@ -23,7 +23,7 @@ type Cloud = {
 export async function liveInCloud(first: Installation, { env, listEverything, flags, paidFor = '' }: Cloud): Promise<void> {
   const [cluster, file] = [first.clusterName('cloud'), join(first.home.root, 'cluster.yaml')];
   async function generate(version: string, workers: number): Promise<void> {
-    const manifest = await first.succeed(['generate', 'cluster', cluster, ...flags, '--kubernetes-version', version], { env });
+    const manifest = await first.succeed(['generate', 'cluster', cluster, ...flags, '--kubernetes-version', version]);
     const endpoint = env['HCLOUD_ENDPOINT'] === undefined ? '' : `    - {name: HCLOUD_ENDPOINT, value: "${env['HCLOUD_ENDPOINT']}"}\n`;
     await writeFile(
       file,
@@ -35,15 +35,15 @@ export async function liveInCloud(first: Installation, { env, listEverything, fl
   }
   async function apply(version: string, workers: number): Promise<void> {
     await generate(version, workers);
-    await first.succeed(['apply', '-f', file, '--yes']);
+    await first.succeed(['apply', '-f', file, '--yes'], { env });
     note(`${version} with ${workers} workers`);
   }
 
   await generate(releaseBefore, 0);
-  await first.succeed(['host', 'import', '-f', file]);
+  await first.succeed(['host', 'import', '-f', file], { env });
   note(await first.succeed(['host', 'try', `pool/${cluster}`, '--endpoint', '--yes']));
   expect(listEverything()).toEqual([]);
-  expect(await first.run(['plan', '-f', file])).toMatchObject({ code: 1, stdout: expect.stringContaining(paidFor) });
+  expect(await first.run(['plan', '-f', file], { env })).toMatchObject({ code: 1, stdout: expect.stringContaining(paidFor) });
 
   await apply(releaseBefore, 0);
   await apply(releaseBefore, 1);

@@ -57,6 +57,23 @@ test('the client warns of a host in quarantine, and applies the cluster', async 
   });
 });
 
+test.for([
+  ['${HCLOUD_TOKEN}', {}, 'reads the variable HCLOUD_TOKEN'],
+  ['${OTHER}', {}, 'the variable OTHER is not set; pass it in the option "variables"'],
+  ['${OTHER}', { variables: process.env }, 'reads the variable OTHER'],
+  ['${file:apply-hosts.test.ts}', {}, 'the manifest may read no file'],
+  ['${file:apply-hosts.test.ts}', { folder: import.meta.dirname }, `reads the file ${import.meta.filename}`],
+] as const)("the client reads only the clouds' variables, unless the program allows more: %s, case %#", async ([token, options, said]) => {
+  for (const name of ['HCLOUD_TOKEN', 'OTHER']) vi.stubEnv(name, 'value');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const secret = JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' }, stringData: { token } });
+  const heard: unknown[] = [];
+  await createClient(inventorySession(await openInventory()))
+    .apply(secret, { ...options, onWarning: (text) => heard.push(text) })
+    .catch((error: unknown) => heard.push(error));
+  expect(heard.join()).toContain(said);
+});
+
 test('the first cluster on hosts hands the backup key over', async () => {
   const host = await lendHost();
   const { warnings } = await apply(host, host);

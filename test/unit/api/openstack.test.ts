@@ -8,7 +8,7 @@ import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { adviceOf, problemsIn, problemsOf } from './support/parse-good.ts';
 import { readExample } from './support/edit-manifest.ts';
 
-const example = readExample('openstack.yaml');
+const example = readExample('openstack.yaml').replaceAll(/\$\{\w+\}/g, 'FILL-IN');
 const identityRef = { name: 'openstack-credentials', cloudName: 'openstack' };
 const withAuth = (lines: string): string => `clouds:\n  openstack:\n    auth:\n      username: ann\n${lines}\n`;
 

@@ -44,9 +44,10 @@ const addon = (value: string, labels: object): string =>
 
 describe('the files of several clusters', () => {
   test.for(listClusterExamples())('%s means the same beside another cluster as alone', async (name) => {
-    const { manifests } = await read({ [name]: readExample(name), 'other.yaml': cluster('other') });
+    const text = readExample(name).replaceAll(/\$\{\w+\}/g, 'value');
+    const { manifests } = await read({ [name]: text, 'other.yaml': cluster('other') });
     const { documents: _documents, ...beside } = manifests[0] ?? {};
-    expect(beside).toEqual(parseManifest(readExample(name), { source: name }));
+    expect(beside).toEqual(parseManifest(text, { source: name }));
   });
 
   test('one file with the documents of two clusters in any order means the same as two files', async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { CLOUD_VARIABLES } from '../../../api/generate/clouds.ts';
+import { parseFiles } from '../../../api/read/parse-files.ts';
 import { listRecipes } from '../../../cli/arguments/addon-recipes.ts';
 import { scratchOfFile } from '../../scratch.ts';
 import { slipwayIn } from './support/run-slipway.ts';
@@ -12,6 +13,8 @@ const generate = async (...args: readonly string[]): Promise<string> => {
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   return stdout;
 };
+
+const parse = (text: string) => parseFiles([{ text, source: 'demo.yaml' }], async () => [], { readReference: () => 'value' });
 
 describe.for(listRecipes())('the recipe %s', (name) => {
   test('pins a chart for the cluster, also if the names look like a number and a boolean', async () => {
@@ -25,7 +28,7 @@ describe.for(listRecipes())('the recipe %s', (name) => {
       },
     });
     for (const document of documents) expect(document).toMatchObject({ metadata: { namespace: 'true' } });
-    expect(recipe).not.toContain('${');
+    expect(recipe.match(/(?<=\$\{)\w+/g) ?? []).toEqual(CLOUD_VARIABLES.filter((variable) => recipe.includes(`\${${variable}}`)));
   });
 
   test.for([{ flags: [] }, { flags: ['--target-namespace', 'team-a'] }])(
@@ -33,9 +36,10 @@ describe.for(listRecipes())('the recipe %s', (name) => {
     async ({ flags }) => {
       const manifest = await generate('cluster', 'demo', ...flags);
       const recipe = await generate('addon', name, '--cluster', 'demo', ...flags);
-      const result = parseManifest(manifest + recipe);
+      const result = await parse(manifest + recipe);
       expect(result).toMatchObject({ ok: true, warnings: [] });
-      expect(result).not.toEqual(parseManifest(manifest));
+      expect(result).not.toEqual(await parse(manifest));
+      expect(JSON.stringify(result.ok && result.manifests[0]?.cluster)).not.toContain('${');
     },
   );
 });

@@ -55,6 +55,8 @@ function combine(documents: readonly z.infer<typeof document>[]): readonly unkno
 test.for(examples)('manifest $number of $page is read without an error or a warning', async ({ page, text }) => {
   const filledIn = text.replace(/\|\s+-+BEGIN CERTIFICATE.*END CERTIFICATE-+/s, JSON.stringify(rootCertificates[0]));
   const items = combine([otherManifests[page] ?? onHosts, filledIn].flatMap(documentsOf));
-  const result = await parseFiles([{ source: page, text: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) }], async () => []);
+  const result = await parseFiles([{ source: page, text: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) }], async () => [], {
+    readReference: () => 'value',
+  });
   expect((result.ok ? result.warnings : result.problems).map(describeProblem)).toEqual([]);
 });
