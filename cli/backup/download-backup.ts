@@ -7,6 +7,7 @@ import { askSealed } from '../../client/temporal/sealed-answers.ts';
 import { sendRequest } from '../../config/http.mjs';
 import type { BackupLocation } from '../../workflows/contracts/backup-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
@@ -28,6 +29,7 @@ export async function downloadBackup(cluster: string, id: string, flags: { reado
   if (existsSync(file)) {
     throw new UsageError({ what: `${file} already exists`, unchanged: 'nothing was downloaded', next: ['name another file with -f'] });
   }
+  await keepOutOfGit(file);
   const location = await withTemporal(async (session) => {
     const answer = await askSealed(session, {
       type: 'locateBackup',

@@ -9,6 +9,7 @@ import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { BackupKeyView } from '../../domain/backup/backup-view.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
 import { confirmOrRefuse } from '../confirm.ts';
+import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderColumns } from '../render/table.ts';
@@ -24,6 +25,7 @@ export async function exportKeys(filename: string): Promise<void> {
       next: ['choose another file with -f: the existing file may be the only copy of older keys'],
     });
   }
+  await keepOutOfGit(filename);
   await withTemporal((session) => writeKeys(session, filename));
 }
 

@@ -20,6 +20,7 @@ import { shellWord } from '../../client/shell-word.ts';
 import { untilDetached } from '../signals.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { writeData, writeStory, writeWarning } from '../terminal.ts';
+import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { refuseOverwrite, writePrivateFile } from '../kubeconfig/private-file.ts';
 import { isKubeconfigOf } from '../kubeconfig/renewable.ts';
 import { printable } from '../../domain/printable.ts';
@@ -52,6 +53,7 @@ export async function openBackup(cluster: string, given: string | undefined, fla
       isKubeconfigOf((entry) => entry.startsWith(`slipway-${cluster}-backup-`)),
     );
   }
+  await keepOutOfGit(flags.filename);
   const { id, pages } = await ask(cluster, given, flags, { verb: 'open', ttlMs: flags.ttl });
   const { kubeconfig, host, port, until }: OpenBackup = JSON.parse(textOf(pages));
   writeStory(`backup ${id} can be read at 127.0.0.1:${port} on ${host} until ${describeDateTime(until)}`);
@@ -81,6 +83,7 @@ function selectionOf({ namespace, kind: kinds, name, selector, all }: SelectionF
 }
 
 export async function exportBackup(cluster: string, given: string | undefined, flags: SelectionFlags): Promise<void> {
+  await keepOutOfGit(undefined);
   const { id, pages, report } = await ask(cluster, given, flags, { verb: 'export', selection: selectionOf(flags) });
   await pipeline(Readable.from(pages), createGunzip(), toYaml, process.stdout, { end: false });
   conclude(id, report);

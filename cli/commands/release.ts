@@ -14,6 +14,7 @@ import { followAnswer } from '../change/carry-out.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
 import { fetchGrantedKubeconfig } from '../kubeconfig/get-kubeconfig.ts';
+import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { refuseOverwrite, writePrivateFile } from '../kubeconfig/private-file.ts';
 import { entryName } from '../kubeconfig/remove.ts';
 import { isKubeconfigOf, releasedNote } from '../kubeconfig/renewable.ts';
@@ -63,6 +64,7 @@ async function release(session: TemporalSession, cluster: string, flags: Release
   if (kubeconfig !== undefined) {
     const [question, what] = [`Release cluster ${cluster}?`, `releasing cluster ${cluster} makes Slipway forget its keys`];
     if (!(await confirmOrRefuse({ yes: flags.yes, question, what }))) return writeStory(`cluster ${cluster} was not released`);
+    await keepOutOfGit(kubeconfig);
     writePrivateFile(kubeconfig, releasedNote + (await fetchGrantedKubeconfig(session, state)));
     writeStory(`wrote ${kubeconfig} (mode 0600)`);
   }

@@ -6,6 +6,7 @@ import { ConflictError, UsageError } from '../../client/errors.ts';
 import { localHome, requireStoreAddress, shownStore } from '../../client/local/home.ts';
 import { runningRecord } from '../../client/local/process-record.ts';
 import { shellWord } from '../../client/shell-word.ts';
+import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { knownVariables, mergeVariables, saveVariables, useSavedVariables } from '../local/saved-variables.ts';
 import { runStoreTool } from '../local/store-tool.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
@@ -39,6 +40,7 @@ export function register(command: Command): void {
     .description('Writes a new key to a file that only you can read: for SLIPWAY_STORE_KEY_FILE, or for a secret manager.')
     .requiredOption('-f, --file <file>', 'the file to create')
     .action(async ({ file }: { readonly file: string }) => {
+      await keepOutOfGit(resolve(file));
       await runStoreTool({ kind: 'generateKey', path: resolve(file) }, 'no key was written');
       writeStory(`wrote ${file}: keep a copy of it, because the store's secrets cannot be read without it`);
     });
@@ -93,6 +95,7 @@ async function copy(flags: CopyFlags): Promise<void> {
     throw new UsageError({ what: `--from and --to are both ${from.shown}`, unchanged: 'nothing was copied' });
   }
   refuseWhileUsed(from.shown, 'and the copy would lack what it writes', 'nothing was copied');
+  if (to.kind === 'directory') await keepOutOfGit(to.path);
   const answer = await runStoreTool(
     { kind: 'copy', from, to },
     'the source is unchanged, and so is any store that already was at the destination',

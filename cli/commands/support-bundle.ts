@@ -5,6 +5,7 @@ import { askPart } from '../../client/read/ask-part.ts';
 import { slipwayVersion } from '../../client/version.ts';
 import { parseNameOf } from '../arguments/resources.ts';
 import { countArgument } from '../flags.ts';
+import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { refuseOverwrite, writePrivateFile } from '../kubeconfig/private-file.ts';
 import { Bundle, packArchive, renderManifest } from '../support/bundle.ts';
 import { collectLocal } from '../support/collect-local.ts';
@@ -33,6 +34,7 @@ export function register(command: Command): void {
       const folder = `slipway-support-${name}-${writtenAt.toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
       const file = flags.filename ?? `${folder}.tar.gz`;
       if (file !== '-') refuseOverwrite(file);
+      await keepOutOfGit(file === '-' ? undefined : file);
       const bundle = new Bundle();
       const facts = await collect(bundle, name, flags);
       const manifest = renderManifest(bundle, { cluster: name, writtenAt, version: slipwayVersion(), ...describeFacts(facts) });

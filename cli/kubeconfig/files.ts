@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 
@@ -10,6 +10,11 @@ export function kubeconfigFiles(env: NodeJS.ProcessEnv = process.env): readonly 
   const listed = (env['KUBECONFIG'] ?? '').split(delimiter).filter((path) => path !== '');
   const paths = listed.length > 0 ? listed : [join(env['HOME'] ?? homedir(), '.kube', 'config')];
   return [...new Set(paths.map((path) => resolve(path)))];
+}
+
+/** Returns the files to which a merge may write an entry: those that name it already, and the one for new entries. */
+export function findMergedFiles(files: readonly string[], entry: string): readonly string[] {
+  return files.filter((path) => path === destinationFile(files) || (existsSync(path) && readFileSync(path).includes(entry)));
 }
 
 /** Returns the file to which kubectl adds new entries: the first one that exists, else the last one. */

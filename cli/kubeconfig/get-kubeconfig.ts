@@ -19,8 +19,9 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { ClusterAccessReference } from '../../workflows/contracts/request-contracts.ts';
 import { writeData, writeStory } from '../terminal.ts';
+import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { withTemporal } from '../with-temporal.ts';
-import { kubeconfigFiles } from './files.ts';
+import { findMergedFiles, kubeconfigFiles } from './files.ts';
 import { mergeKubeconfig } from './merge.ts';
 import { refuseOverwrite, writePrivateFile } from './private-file.ts';
 import { entryName } from './remove.ts';
@@ -51,14 +52,17 @@ export async function writeKubeconfig(names: readonly string[], flags: Kubeconfi
     const isOwn = isKubeconfigOf((entry) => entry === entryName(name));
     refuseOverwrite(filename, isOwn, ['or add --merge, to add the cluster to a kubeconfig']);
   }
+  const files = filename === undefined ? kubeconfigFiles() : [filename];
   const issued = await withTemporal(async (session) => {
     const state = await fetchCluster(session, name);
+    if (flags.oidc !== true || state.desired.oidc?.clientSecret !== undefined) {
+      for (const file of merge === true ? findMergedFiles(files, entryName(name)) : [filename]) await keepOutOfGit(file);
+    }
     const asked = flags.oidc === true ? fetchOidcKubeconfig(session, state) : issueKubeconfig(session, state, holder);
     const [kubeconfig] = await Promise.all([asked, tellWayToApi(session, state)]);
     return kubeconfig;
   });
   if (merge === true) {
-    const files = filename === undefined ? kubeconfigFiles() : [filename];
     return tellMerged(await mergeKubeconfig({ issued, files, keepContext: keepContext === true }), keepContext === true);
   }
   if (filename === undefined) return writeData(issued);

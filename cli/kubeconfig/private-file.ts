@@ -35,7 +35,7 @@ export function refuseOverwrite(path: string, isRenewed: (text: string) => boole
  * @throws UsageError; the file is unchanged then
  */
 export function writePrivateFile(path: string, content: string | Uint8Array): void {
-  const target = existsSync(path) ? realpathSync(path) : path;
+  const target = existsSync(path) ? realpathSync.native(path) : path;
   const temporary = `${target}.${process.pid}.tmp`;
   try {
     writeFileSync(temporary, content, { flag: 'wx', mode: 0o600, flush: true });

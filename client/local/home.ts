@@ -1,4 +1,4 @@
-import { accessSync, chmodSync, constants, existsSync, mkdirSync, realpathSync } from 'node:fs';
+import { accessSync, chmodSync, constants, existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { readVariable } from '../../api/environment.mjs';
@@ -43,6 +43,7 @@ export function isTemporary({ root }: LocalHome): boolean {
 
 /**
  * Creates the folders of SLIPWAY_HOME. Only the user can read them, because logs and Temporal's database contain data about clusters.
+ * Git ignores them, also in a home that is a repository.
  * @throws SetupError if a folder cannot be created or belongs to another user
  */
 export function prepareHome(home: LocalHome): void {
@@ -52,6 +53,7 @@ export function prepareHome(home: LocalHome): void {
       chmodSync(directory, 0o700);
     }
     accessSync(home.run, constants.W_OK);
+    if (!existsSync(join(home.root, '.gitignore'))) writeFileSync(join(home.root, '.gitignore'), '*\n');
   } catch (cause) {
     throw new SetupError({
       what: `${home.root} cannot be written: ${messageOf(cause)}`,
