@@ -377,6 +377,8 @@ export type DesiredCluster = {
   readonly autoscaler?: DesiredAutoscaler;
   readonly egress?: ClusterEgress;
   readonly firewall?: Firewall;
+  /** The manifest's choice. 'auto': a new cluster's hosts decide, and its allocation has the result. */
+  readonly podEncryption?: 'on' | 'off' | 'auto';
   readonly rotateKeys?: RotateKeys;
   /** Number of the newest seed of the keys for Secrets. Set only while Secrets are not encrypted, because `secretsKey` otherwise has it. */
   readonly secretsSeed?: number;

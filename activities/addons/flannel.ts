@@ -1,11 +1,13 @@
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
+import { clusterPorts } from '../../domain/hosts/reach-between.ts';
 
 /**
- * Returns the objects of flannel, Slipway's network add-on, which routes Pod traffic over VXLAN. They omit flannel's CNI plugin, because
- * the machine image (`pod-network`) configures containerd's Pod networking from flannel's subnet lease.
+ * Returns the objects of flannel, Slipway's network add-on, which routes Pod traffic over VXLAN or WireGuard. They omit flannel's CNI
+ * plugin, because the machine image (`pod-network`) configures containerd's Pod networking from flannel's subnet lease.
  */
 export function flannelObjects(request: {
   readonly podCIDR: string;
+  readonly isEncrypted?: boolean;
   readonly image: string;
   /** Image of kube-network-policies, which runs as a sidecar of flannel. If undefined, NetworkPolicies have no effect. */
   readonly policiesImage?: string;
@@ -18,7 +20,7 @@ export function flannelObjects(request: {
   readonly usesNodeAddress?: boolean;
 }): readonly DeliveredObject[] {
   const role = request.policiesImage === undefined ? clusterRole : { ...clusterRole, rules: [...clusterRole.rules, ...policyRules] };
-  return [...ownNodePolicy, namespace, serviceAccount, role, clusterRoleBinding, configMap(request.podCIDR), flannelDaemonSet(request)];
+  return [...ownNodePolicy, namespace, serviceAccount, role, clusterRoleBinding, configMap(request), flannelDaemonSet(request)];
 }
 
 const name = 'flannel';
@@ -97,8 +99,10 @@ export const ownNodePolicy = [
   },
 ];
 
-function configMap(podCIDR: string) {
-  const network = { Network: podCIDR, EnableNFTables: false, Backend: { Type: 'vxlan' } };
+function configMap({ podCIDR, isEncrypted = false }: Parameters<typeof flannelObjects>[0]) {
+  // WireGuard gets VXLAN's port, so that firewalls and checks need only one. Its own default may be taken by the owner's WireGuard.
+  const backend = isEncrypted ? { Type: 'wireguard', ListenPort: clusterPorts.pods } : { Type: 'vxlan' };
+  const network = { Network: podCIDR, EnableNFTables: false, Backend: backend };
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',

@@ -140,7 +140,8 @@ export function createFlannelActivities({ provider, workload, isOnHosts = async 
 
 function objectsOf({ podCIDR, allocation, apiServerPort }: Network, { flannel, policies }: FlannelImages, usesNodeAddress: boolean) {
   const apiServer = { address: allocation.loadBalancerAddress, port: allocation.loadBalancerPort ?? apiServerPort };
-  return flannelObjects({ podCIDR, image: flannel, apiServer, usesNodeAddress, ...defined({ policiesImage: policies }) });
+  const isEncrypted = allocation.encryptsPods === true;
+  return flannelObjects({ podCIDR, isEncrypted, image: flannel, apiServer, usesNodeAddress, ...defined({ policiesImage: policies }) });
 }
 
 const containers = z.array(z.object({ name: z.string(), image: z.string(), args: z.array(z.string()).optional() }));

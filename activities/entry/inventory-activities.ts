@@ -27,6 +27,7 @@ import { removeLoginScript } from '../../domain/hosts/own-login.ts';
 import { SshError } from '../ssh/errors.ts';
 import { admitHosts } from '../hosts/firewall.ts';
 import { type ServerTypes, listServerTypes } from '../../domain/plan/list-servers.ts';
+import { previewPodTraffic, type PodPreview, type PodsToPreview } from '../hosts/pod-encryption.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
 export function createInventoryActivities(deps: {
@@ -52,14 +53,16 @@ export function createInventoryActivities(deps: {
       readonly turns: readonly HostTurn[];
       readonly comingHosts: readonly ComingHost[];
       readonly reserved: readonly string[];
-    }): Promise<ProjectedHosts & { readonly storedTypes: ServerTypes }> {
-      const entries = withComingHosts(await inventory.list(), request.comingHosts);
-      const projected = projectHosts(
-        request.cluster,
-        request.turns,
-        entries.filter(({ host }) => !request.reserved.includes(host.name)),
+      readonly pods?: PodsToPreview;
+    }): Promise<ProjectedHosts & PodPreview & { readonly storedTypes: ServerTypes }> {
+      const { cluster, turns, comingHosts, reserved, pods } = request;
+      const entries = withComingHosts(await inventory.list(), comingHosts).filter(({ host }) => !reserved.includes(host.name));
+      const projected = projectHosts(cluster, turns, entries, pods?.traffic);
+      const hosts = turns.flatMap(({ taking }) =>
+        taking.map(({ machine }) => entries.find(({ host }) => host.name === projected.hosts[machine])?.host),
       );
-      return { ...projected, storedTypes: listServerTypes(await inventory.pools.list()) };
+      const ofPods = pods && (await previewPodTraffic(deps, { ...pods, hosts, entries }, cancellationSignal()));
+      return { ...projected, ...ofPods, storedTypes: listServerTypes(await inventory.pools.list()) };
     },
 
     /** `key` is the SSH private key for logging in to the host, and `jumpKey` that for its jump host. Both are sealed to the installation's key. */

@@ -8,7 +8,7 @@ import { networksOverlap, parseIpv4Network } from '../../domain/network/ipv4.ts'
 import type { MachinePlace } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { AllocationError } from '../docker/errors.ts';
-import type { Addresses } from '../seams/addresses.ts';
+import type { Addresses, AllocationRequest } from '../seams/addresses.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { claimLoadBalancer } from './claim-load-balancer.ts';
 import { HostNotClaimedError, NoHostError, PlannedHostError } from './errors.ts';
@@ -17,6 +17,8 @@ import { findOrderedEndpoint, orderLoadBalancer } from './order-load-balancer.ts
 import { countRoom, withSpec, orderedPlace } from '../../domain/hosts/order.ts';
 import { requireHosts } from './order-hosts.ts';
 import { runsSlipway } from './own-host.ts';
+import { refuseUnfit, whyEncrypt } from '../../domain/hosts/pod-encryption.ts';
+import { listExposedPools } from './pod-encryption.ts';
 
 /** Claims hosts of the inventory, so that no two clusters share a host. IP addresses need no claims, because each host already has one. */
 export function createHostAddresses(deps: {
@@ -67,9 +69,18 @@ export function createHostAddresses(deps: {
     }
   };
 
+  const settleTraffic = async (hosts: readonly Host[], { traffic, requirements }: NonNullable<AllocationRequest['pods']>) => {
+    if (traffic !== 'undecided') return traffic;
+    const later = { requirements, entries: await inventory.list(), exposedPools: await listExposedPools(inventory, requirements) };
+    return whyEncrypt(hosts, later) === undefined ? 'private' : 'encrypted';
+  };
+
   return {
-    async allocate({ cluster, avoid, apiServerPort, endpoint, firstPlace }) {
-      for (const { host } of (await listOwn(cluster)).values()) {
+    async allocate({ cluster, avoid, apiServerPort, endpoint, firstPlace, pods }) {
+      const hosts = [...(await listOwn(cluster)).values()].map(({ host }) => host);
+      const traffic = pods && (await settleTraffic(hosts, pods));
+      requireFit(cluster, refuseUnfit(hosts, traffic, true));
+      for (const host of hosts) {
         for (const own of [host.facts?.nodeAddress ?? host.address, ...(hasSecondNetwork(host) ? [host.address] : [])]) {
           const network = avoid.find((cidr) => isWithin(cidr, own));
           if (network === undefined) continue;
@@ -89,6 +100,7 @@ export function createHostAddresses(deps: {
         ...defined({ loadBalancer: ordered?.loadBalancer ?? endpoint?.loadBalancer, onControlPlanes: endpoint?.onControlPlanes }),
         apiServerHost: address,
         apiServerHostPort: port,
+        ...(traffic === 'encrypted' && { encryptsPods: true }),
       };
     },
     async claimPlaces({ cluster, names, others, hosts = {}, endpoint }) {
@@ -109,6 +121,8 @@ export function createHostAddresses(deps: {
       if (endpoint?.ordered !== undefined) await orderLoadBalancer(inventory, cluster, { ...endpoint.ordered, machines });
       await claim(cluster, machines);
       const now = await listOwn(cluster);
+      const claimed = names.flatMap((name) => now.get(name)?.host ?? []);
+      requireFit(cluster, refuseUnfit(claimed, Object.values(hosts)[0]?.podTraffic, false));
       return Object.fromEntries(
         names.flatMap((name) => {
           const entry = now.get(name);
@@ -150,6 +164,10 @@ function requirePlanned(cluster: ClusterIdentity, requests: readonly HostRequest
     entries,
   );
   if (without.length > 0) throw new PlannedHostError(cluster.name, describeLack(without));
+}
+
+function requireFit({ name }: ClusterIdentity, reasons: readonly string[]): void {
+  if (reasons.length > 0) throw new AllocationError(`cluster ${name} gets no new Machine: ${reasons.join('. ')}`);
 }
 
 function isWithin(cidr: string, address: string): boolean {

@@ -1,9 +1,10 @@
-import type { DesiredEndpoint } from '../../api/desired-cluster.ts';
+import type { DesiredEndpoint, HostRequirements } from '../../api/desired-cluster.ts';
 import type { HostRequests } from '../../domain/hosts/choose-hosts.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { MachinePlace, MachinePlaces } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { ClusterScope } from './cluster-scope.ts';
+import type { PodTraffic } from '../../domain/hosts/pod-encryption.ts';
 
 export type AllocationRequest = {
   readonly cluster: ClusterIdentity;
@@ -15,6 +16,8 @@ export type AllocationRequest = {
   readonly endpoint?: DesiredEndpoint;
   /** Address and SSH port of the first control-plane Machine. Its address is the API endpoint if the manifest names none. */
   readonly firstPlace?: MachinePlace;
+  /** Set for a cluster on hosts with the safeguard podEncryption. `requirements` are those of all its present and later Machines. */
+  readonly pods?: { readonly traffic: PodTraffic; readonly requirements: readonly HostRequirements[] };
 };
 
 export type PlacesRequest = {

@@ -30,6 +30,7 @@ export type Field = {
   readonly show?: (value: unknown) => unknown;
 };
 
+const showChoice = (value: unknown): unknown => (value === 'on' || value === 'off' ? value === 'on' : undefined);
 const showTime = (value: unknown): unknown => (typeof value === 'number' ? new Date(value).toISOString() : value);
 const inSeconds = (value: unknown): unknown => (typeof value === 'number' ? value / 1000 : value);
 const showDuration = (value: unknown): unknown => (typeof value === 'number' ? writeSeconds(value / 1000) : value);
@@ -80,6 +81,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['rotateKeys'], kind: 'ClusterSafeguards', field: 'spec.rotateKeys', effect: 'nodes' },
   { path: ['runtime'], kind: 'ClusterSafeguards', field: 'spec.runtime', effect: 'nodes' },
   { path: ['firewall'], kind: 'ClusterSafeguards', field: 'spec.firewall', effect: 'nodes' },
+  { path: ['podEncryption'], kind: 'ClusterSafeguards', field: 'spec.podEncryption', effect: 'record', show: showChoice },
   { path: ['trustedNetworks'], kind: 'ClusterSafeguards', field: 'spec.trustedNetworks', effect: 'nodes' },
   { path: ['apiNetworks'], kind: 'ClusterSafeguards', field: 'spec.apiNetworks', effect: 'nodes' },
   { path: ['oidc', 'extraScopes'], kind: 'ClusterLogin', field: 'spec.extraScopes', effect: 'record' },

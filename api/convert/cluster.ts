@@ -197,6 +197,7 @@ const convertSafeguards = (resources: readonly Resource[]): Pick<DesiredControlP
     clusterName: _name,
     secretsKey,
     firewall: _firewall,
+    podEncryption: _pods,
     trustedNetworks: _trusted,
     apiNetworks: _api,
     rotateKeys: _keys,
@@ -212,6 +213,11 @@ const convertFirewall = (resources: readonly Resource[]): Firewall | undefined =
   if (firewall === false) return { isOff: true };
   if ((firewall ?? trustedNetworks ?? apiNetworks) === undefined) return undefined;
   return { ...withoutEmpty({ trustedNetworks: trustedNetworks?.toSorted() }), ...defined({ apiNetworks: apiNetworks?.toSorted() }) };
+};
+
+const convertPodEncryption = (resources: readonly Resource[]): Pick<DesiredCluster, 'podEncryption'> => {
+  const isOn = findResource(resources, 'ClusterSafeguards')?.manifest?.spec.podEncryption;
+  return isOn === undefined ? {} : { podEncryption: isOn ? 'on' : 'off' };
 };
 
 const convertDeployment = (resources: readonly Resource[], name: string): DesiredMachineDeployment => {
@@ -286,6 +292,7 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     ...convertMaintenanceSchedule(resources),
     ...convertRemediation(resources),
     ...convertAutoscaler(resources),
+    ...convertPodEncryption(resources),
     ...defined({ egress: convertEgress(resources), firewall: convertFirewall(resources) }),
     ...withoutEmpty({ rotateKeys: defined(findResource(resources, 'ClusterSafeguards')?.manifest?.spec.rotateKeys ?? {}) }),
     ...withoutEmpty({ runtime: defined(findResource(resources, 'ClusterSafeguards')?.manifest?.spec.runtime ?? {}) }),

@@ -65,6 +65,12 @@ const clusterSafeguardsSchema = object({
     privateFiles: safeguard('privateFiles'),
     nodeLimits: safeguard('nodeLimits'),
     networkPolicies: safeguard('networkPolicies'),
+    podEncryption: z
+      .boolean()
+      .optional()
+      .describe(
+        "On hosts, WireGuard encrypts the traffic between Pods. Unless set, a new cluster gets it if a Node's address is public. Never switched later.",
+      ),
     rotateKeys: object({
       all: rotations('all of the following'),
       ca: rotations(ROTATED_KEYS.ca),

@@ -65,6 +65,9 @@ export const findCancelledSafeguards = (resources: readonly Resource[], cluster:
     ...(spec?.runtime === undefined || isOnHosts
       ? []
       : [problemAt(document, ['spec', 'runtime'], notUsed("Machines in Docker have their image's runtime", 'leave it out'))]),
+    ...(spec?.podEncryption === true && (!isOnHosts || cluster.networkAddon === 'provided')
+      ? [problemAt(document, ['spec', 'podEncryption'], notUsed("only Slipway's network add-on on hosts encrypts", 'leave it out'))]
+      : []),
     ...cancelled('auditLog', hasOwnLog, "the API server's own audit arguments replace the policy and the log of this safeguard"),
     ...cancelled(
       'networkPolicies',

@@ -8,6 +8,7 @@ import { shellWord } from '../../client/shell-word.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { listMachineAddresses } from '../../domain/hosts/firewall.ts';
 import { nameSome } from '../render/text.ts';
+import { describePodTraffic } from '../../domain/hosts/pod-encryption.ts';
 
 const ofBalancer = 'LoadBalancerComplete';
 const ofMachines = 'HostsAnswer';
@@ -35,6 +36,10 @@ export async function observeCarriers(
     return [
       ...(isShort ? [condition(ofBalancer, 'False', { reason: 'HostMissing', message })] : down),
       ...describeDown(ofMachines, claimed),
+      ...describePodTraffic(
+        { desired, allocation },
+        claimed.map(({ host }) => host),
+      ),
       ...(desired.firewall === undefined ? recommendFirewall(claimed) : []),
     ];
   } catch (error) {

@@ -7,7 +7,7 @@ import { asTyped } from './next.ts';
 import { segment, type Line, type Segment, type Style } from './text.ts';
 import { renderTree, type TreeNode } from './tree.ts';
 
-/** Conditions that `slipway describe` always shows, because they exist only while something is in progress, paused or wrong. */
+/** Conditions that `slipway describe` always shows, because they exist only while something is in progress, paused, wrong or unusual. */
 const alwaysShown: ReadonlySet<string> = new Set([
   'RollingOut',
   'RolloutPaused',
@@ -21,6 +21,7 @@ const alwaysShown: ReadonlySet<string> = new Set([
   'LoadBalancerComplete',
   'HostsAnswer',
   'PortsClosed',
+  'PodTrafficEncrypted',
   'SoftwareCurrent',
   'ProbesSucceed',
 ]);
@@ -120,7 +121,7 @@ function conditionCells(part: Condition, status: string, now: number): readonly 
 
 function statusStyle({ type, status }: Condition): Style {
   // Conditions such as Paused and RollingOut are yellow whatever their status, because True does not mean healthy for them.
-  if (alwaysShown.has(type)) return 'yellow';
+  if (alwaysShown.has(type) && type !== 'PodTrafficEncrypted') return 'yellow';
   if (status === 'True') return 'green';
   return status === 'False' ? 'red' : 'yellow';
 }

@@ -22,6 +22,7 @@ export function renderPlan(plan: ClusterPlan, colors: Colors, flags: ShownPlanFl
   const totals = countSteps(plan);
   const footer: readonly Paragraph[] = [
     ...(totals.length === 0 ? [] : [{ lead: '  ', text: `In all: ${totals.join(', ')}` }]),
+    ...(plan.podTraffic === undefined ? [] : [{ lead: '  ', text: `Pod traffic: ${plan.podTraffic}` }]),
     ...(plan.paidFor === undefined ? [] : [{ lead: '  ', text: `You will pay for: ${plan.paidFor}` }]),
     ...(plan.order === undefined ? [] : [{ lead: '  ', text: `plan ${plan.order.hash}`, style: 'dim' } as const]),
   ];

@@ -13,6 +13,7 @@ import { checkNetworkCharts } from '../helm/keep-network.ts';
 import { checkMove } from '../rollout/endpoint-move.ts';
 import { checkRotations } from '../rollout/rotate-keys.ts';
 import { checkAccess } from '../kubeadm/argument-effects.ts';
+import { checkPodEncryption } from '../hosts/pod-encryption.ts';
 
 /** Refuses to replace Machines if the cluster is not created yet or is being deleted. */
 export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {
@@ -33,6 +34,7 @@ export function mayReach(state: ClusterState, changes: readonly DesiredChange[],
   if (against.length > 0) return refuse('Conflict', ...against);
   const unsafe =
     checkEncryption(desired, state) ??
+    checkPodEncryption(state, desired) ??
     checkStorage(state, desired) ??
     (isInitialized(state) ? checkAccess(state.desired, desired) : undefined) ??
     checkMove(state, desired) ??

@@ -19,7 +19,7 @@ const ofWorkers: readonly SafeguardName[] = ['kubeletServingCertificates', 'priv
  * @param current specification of the cluster; undefined if it does not exist yet
  */
 export function settleSafeguards(
-  { firewall: asked, runtime: named, ...manifest }: DesiredCluster,
+  { firewall: asked, runtime: named, podEncryption: ofPods, ...manifest }: DesiredCluster,
   current?: DesiredCluster,
 ): DesiredCluster {
   const { safeguards: chosen = {}, secretsKey: chosenKey, ...controlPlane } = manifest.controlPlane;
@@ -31,11 +31,14 @@ export function settleSafeguards(
   const rotateKeys = { ...current?.rotateKeys, ...manifest.rotateKeys };
   const secretsKey = chosenKey ?? (on.includes('secretsEncryption') ? (current?.controlPlane.secretsKey ?? 1) : undefined);
   const firewall = asked ?? (current === undefined ? {} : current.firewall);
+  const podEncryption = ofPods ?? (current === undefined ? 'auto' : current.podEncryption);
+  const canEncrypt = controlPlane.infrastructure.ssh !== undefined && manifest.networkAddon === undefined;
   const releases = Object.entries({ ...current?.runtime, ...named }).filter(([, release]) => release !== 'default');
   const settled = {
     ...manifest,
     ...(releases.length > 0 && controlPlane.infrastructure.ssh !== undefined && { runtime: Object.fromEntries(releases) }),
     ...(firewall !== undefined && firewall.isOff !== true && controlPlane.infrastructure.ssh !== undefined && { firewall }),
+    ...(podEncryption !== undefined && canEncrypt && { podEncryption }),
     ...withoutEmpty({ rotateKeys }),
     controlPlane: { ...controlPlane, ...switchedOn(on), ...withoutEmpty({ secretsKey }) },
     machineDeployments: manifest.machineDeployments.map(({ safeguards: _before, ...deployment }) => ({

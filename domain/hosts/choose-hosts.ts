@@ -4,6 +4,7 @@ import { architectureOf, type Host, type HostEntry, describeOtherUse } from './h
 import { isQuarantined } from './host-state.ts';
 import type { MachineRole } from '../state/machine.ts';
 import { controlPlaneSize } from './judge-host.ts';
+import { whyUnfit, type PodTraffic } from './pod-encryption.ts';
 
 /** A Machine that needs a host. */
 export type HostRequest = {
@@ -18,6 +19,7 @@ export type HostRequest = {
   readonly spec?: string;
   /** UID of the Machine's cluster. */
   readonly clusterUid?: string;
+  readonly podTraffic?: PodTraffic;
 };
 
 /** Requests for hosts, by the name of the Machine that needs one. */
@@ -107,7 +109,7 @@ export function whyUnavailable({ host, claim }: HostEntry): string | undefined {
 }
 
 function refuseRequest(
-  { requirements: { pool, hostSelector }, failureDomain, spec, role, clusterUid, planned }: Omit<HostRequest, 'machine'>,
+  { requirements: { pool, hostSelector }, failureDomain, spec, role, clusterUid, planned, podTraffic }: Omit<HostRequest, 'machine'>,
   host: Host,
 ): string | undefined {
   if (planned !== undefined && host.name !== planned) return 'not in the plan';
@@ -117,9 +119,9 @@ function refuseRequest(
   if (role === 'control-plane' && host.reuseForControlPlane === false && describeOtherUse(host, clusterUid) !== undefined) {
     return "barred from control planes by a former use (the pool's reuseForControlPlane)";
   }
-  return failureDomain === undefined || host.failureDomain === failureDomain
-    ? undefined
-    : `in another failure domain than ${failureDomain}`;
+  if (failureDomain !== undefined && host.failureDomain !== failureDomain) return `in another failure domain than ${failureDomain}`;
+  // An ordered host is refused after its claim, because otherwise its pool would order more of the same.
+  return host.ordered === undefined ? whyUnfit(host, podTraffic) : undefined;
 }
 
 /** Returns why no host suits a Machine, for example "of 6 hosts 4 are in use by cluster demo, 1 is cordoned, 1 is in another pool". */

@@ -161,12 +161,16 @@ export function readNamedValues(stdout: string): (name: string) => readonly stri
 
 /** Returns the summary of a host check that the inventory stores; undefined if the check found no address at which other hosts reach it. */
 export function summarizeFacts(
-  { nodeAddress, system, architecture, cpus, memoryMiB, diskMiB, machineId, image }: HostFacts,
+  { nodeAddress, system, architecture, cpus, memoryMiB, diskMiB, machineId, image, failedTrials }: HostFacts,
   at: number,
 ): HostSummary | undefined {
+  const optional = defined({
+    image: image?.commit,
+    lacksWireGuard: failedTrials?.['wireguard'] === undefined ? undefined : (true as const),
+  });
   return nodeAddress === undefined
     ? undefined
-    : { at, nodeAddress, system: system.name, architecture, cpus, memoryMiB, diskMiB, machineId, ...defined({ image: image?.commit }) };
+    : { at, nodeAddress, system: system.name, architecture, cpus, memoryMiB, diskMiB, machineId, ...optional };
 }
 
 function splitOnce(text: string): readonly [string, string] {

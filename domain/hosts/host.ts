@@ -105,6 +105,8 @@ export type HostSummary = {
   readonly machineId: string;
   /** The ostree commit that the host runs. Undefined if the host does not use ostree. */
   readonly image?: string;
+  /** Set if the host's kernel could not make a WireGuard link. */
+  readonly lacksWireGuard?: true;
 };
 
 /** The record that a host is in use, either by a Machine or by a cluster's load balancer. */

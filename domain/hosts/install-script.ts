@@ -8,7 +8,7 @@ import {
 } from './containerd-scripts.ts';
 import { hostFolder, softwarePath } from './machine-scripts.ts';
 import { setNetworksAside } from './pod-networks.ts';
-import { lookForTools } from './system/linux.ts';
+import { lookForTools, writeLines } from './system/linux.ts';
 import { findUsr, relocatePaths } from './system/read-only-usr.ts';
 import { unpackKeptRuntime } from './runtime-scripts.ts';
 
@@ -112,12 +112,28 @@ rm -f ${hostFolder}/images.tar
 `;
 }
 
+/**
+ * Keeps Pods' packets from leaving by the default route, where WireGuard would not encrypt them.
+ *
+ * `pod-network` marks the whole Pod network as unreachable, which replaces the one route that flannel has for WireGuard. The drop-in
+ * restores that route. The unreachable one stays behind it, because flannel deletes its link whenever it stops.
+ * After a power failure, Pods would start before flannel has any route, unless their network's configuration is removed at boot.
+ */
+const guardPodRoutes = `${writeLines('/etc/systemd/system/slipway-pod-network.service.d/wireguard.conf', [
+  '[Service]',
+  'EnvironmentFile=-/run/flannel/subnet.env',
+  `ExecStartPost=-/bin/sh -c '[ ! -e /run/flannel/wgkey ] || { ip route replace unreachable $$FLANNEL_NETWORK metric 1000; ip route replace $$FLANNEL_NETWORK dev flannel-wg; }'`,
+])}
+${writeLines('/etc/tmpfiles.d/slipway.conf', ['r! /etc/cni/net.d/90-slipway.conflist'])}
+systemctl daemon-reload`;
+
 /** Prepares a host for a new Machine: configures containerd and starts the services that were stopped when the host was cleaned. */
 export const readyScript = `set -eu
 ${setNetworksAside()}
 ${sizeConntrack}
 ${configureContainerd}
 ${restoreImages}
+${guardPodRoutes}
 systemctl enable --quiet kubelet slipway-pod-network.path ${restoreImagesTimer}
 systemctl start slipway-pod-network.path ${restoreImagesTimer}
 `;

@@ -1,6 +1,7 @@
-import { fail, type HostCheck, type HostFinding } from './host-finding.ts';
+import { fail, warn, type HostCheck, type HostFinding } from './host-finding.ts';
 import type { HostFacts } from './host-facts.ts';
 import { quote } from '../kubeadm/quote.ts';
+import { isPublicIpv4 } from '../network/ipv4.ts';
 
 /** What Kubernetes will do on a host, once and in small. Mounts and links live in namespaces that end with the trial. */
 
@@ -53,6 +54,10 @@ const trials: Readonly<Record<string, Trial>> = {
   },
 };
 
+/** Only a cluster that encrypts its Pod traffic needs this trial to pass. */
+const wireGuardLink = 'ip link add trial type wireguard';
+export const wireGuardTrialScript = `unshare --net ${wireGuardLink}`;
+
 /** Prints "trial=NAME WORDS" for each trial that fails. Other findings report missing tools, and folders that cannot be written. */
 export const trialsScript = `scratch() { until [ -d "$1" ]; do set -- "$(dirname "$1")"; done; mktemp -d "$1/.slipway-trial.XXXXXX" 2>/dev/null; }
 data=$(scratch /var/lib/containerd) programs=$(scratch /opt/slipway)
@@ -61,12 +66,16 @@ if [ -n "$data" ] && [ -n "$programs" ] && has unshare && has mount && has ip; t
 ${Object.entries(trials)
   .map(([name, { script }]) => `trial ${name} ${quote(script)}`)
   .join('\n')}
+trial wireguard ${quote(wireGuardLink)}
 fi
 rm -rf "$data" "$programs"`;
 
 export function judgeTrials(facts: HostFacts): readonly HostFinding[] {
-  return Object.entries(trials).flatMap(([name, { check, what, remedy }]) => {
+  const failures = Object.entries(trials).flatMap(([name, { check, what, remedy }]) => {
     const words = facts.failedTrials?.[name];
     return words === undefined ? [] : fail(check, `it cannot ${what}${words === '' ? '' : `: ${words}`}`, remedy(facts));
   });
+  if (facts.failedTrials?.['wireguard'] === undefined || !isPublicIpv4(facts.nodeAddress ?? '')) return failures;
+  const message = `it cannot make a WireGuard link, with which a new cluster encrypts Pod traffic at the public address ${facts.nodeAddress}`;
+  return [...failures, warn('kernel', message, adviseModules(facts))];
 }

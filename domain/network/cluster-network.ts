@@ -26,6 +26,8 @@ export type ClusterAllocation = {
   readonly apiServerHostPort: number;
   readonly apiServerHost?: string;
   readonly onControlPlanes?: NonNullable<DesiredEndpoint['onControlPlanes']>;
+  /** Set if flannel uses WireGuard and not VXLAN. It never changes. */
+  readonly encryptsPods?: true;
   /** The cluster's earlier endpoints. Certificates keep their names, and older backups contain them. */
   readonly formerEndpoints?: readonly { readonly host: string; readonly port: number }[];
   /** Set from a change of the manifest's endpoint until the cluster has only that one. */

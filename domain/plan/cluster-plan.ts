@@ -40,6 +40,8 @@ export type ClusterPlan = Prediction & {
   readonly revision?: number;
   /** The servers that are paid for once the plan is done. */
   readonly paidFor?: string;
+  /** Whether a new cluster on hosts encrypts its Pod traffic, and why. */
+  readonly podTraffic?: string;
   readonly refusal?: 'Conflict' | 'ChangeNotSupported' | 'NotFound' | 'Invalid';
 };
 

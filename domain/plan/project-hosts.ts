@@ -5,6 +5,7 @@ import type { ClusterIdentity } from '../state/identity.ts';
 import { chooseHosts, type HostRequest, isTooSmall } from '../hosts/choose-hosts.ts';
 import { afterUse, describeOtherUse, type Host, type HostEntry } from '../hosts/host.ts';
 import { findOwner } from '../state/owner.ts';
+import type { PodTraffic } from '../hosts/pod-encryption.ts';
 
 /** A plan's new Machines that get their hosts together, and the Machines that leave theirs afterwards. */
 export type HostTurn = { readonly taking: readonly HostRequest[]; readonly leaving: readonly string[] };
@@ -32,17 +33,28 @@ export function listHostTurns(desired: DesiredCluster, steps: readonly Projected
   return turns.some(({ taking }) => taking.length > 0) ? turns : [];
 }
 
-/** Predicts which hosts the new Machines get, by the rules that choose them later. */
-export function projectHosts(cluster: ClusterIdentity, turns: readonly HostTurn[], inventory: readonly HostEntry[]): ProjectedHosts {
+/**
+ * Predicts which hosts the new Machines get, by the rules that choose them later. If only a host that does not suit `podTraffic` is left
+ * for a Machine, names that one, so that the plan can say why it is refused.
+ */
+export function projectHosts(
+  cluster: ClusterIdentity,
+  turns: readonly HostTurn[],
+  inventory: readonly HostEntry[],
+  podTraffic?: PodTraffic,
+): ProjectedHosts {
   const entries = new Map(inventory.map((entry) => [entry.host.name, entry]));
   const held = new Map(inventory.flatMap(({ host, claim }) => (claim?.cluster.uid === cluster.uid ? [[claim.machine, host.name]] : [])));
   const [hosts, warnings]: [Record<string, string>, string[]] = [{}, []];
   for (const { taking, leaving } of turns) {
     const requests = taking.map((request) => ({ ...request, clusterUid: cluster.uid }));
-    const { chosen } = chooseHosts(
-      requests.filter(({ machine }) => !held.has(machine)),
-      [...entries.values()],
-    );
+    const choose = (settings: Pick<HostRequest, 'podTraffic'>, before: ReadonlyMap<string, string>) =>
+      chooseHosts(
+        requests.flatMap((request) => (held.has(request.machine) || before.has(request.machine) ? [] : { ...request, ...settings })),
+        [...entries.values()].filter(({ host }) => ![...before.values()].includes(host.name)),
+      ).chosen;
+    const fit = choose(defined({ podTraffic }), new Map());
+    const chosen = new Map([...fit, ...choose({}, fit)]);
     for (const { machine, role } of requests) {
       const host = entries.get(held.get(machine) ?? chosen.get(machine) ?? '')?.host;
       if (host === undefined) continue;

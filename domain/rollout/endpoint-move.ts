@@ -28,11 +28,11 @@ export function endpointOf({
 
 /** Returns the allocation of a cluster on hosts with this endpoint. */
 export function atEndpoint(
-  { host: providerHost, formerEndpoints, move }: ClusterAllocation,
+  { host: providerHost, encryptsPods, formerEndpoints, move }: ClusterAllocation,
   { host, port, ...carriers }: NamedEndpoint,
 ): ClusterAllocation {
   const addresses = { loadBalancerAddress: host, loadBalancerPort: port, apiServerHost: host, apiServerHostPort: port };
-  return { host: providerHost, ...addresses, ...carriers, ...defined({ formerEndpoints, move }) };
+  return { host: providerHost, ...addresses, ...carriers, ...defined({ encryptsPods, formerEndpoints, move }) };
 }
 
 /** Returns the endpoint that the manifest asks for. Undefined: it has none, and more than one control plane is left. */

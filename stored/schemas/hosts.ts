@@ -29,6 +29,7 @@ const hostSummary = objectOf<HostSummary>()({
   diskMiB: z.number(),
   machineId: z.string(),
   image: z.string().exactOptional(),
+  lacksWireGuard: flag,
 });
 
 const hostPower = objectOf<HostPower>()({ on: lines, off: lines.exactOptional(), status: lines.exactOptional() });

@@ -91,6 +91,7 @@ export const clusterAllocation = objectOf<ClusterAllocation>()({
   loadBalancerPort: z.number().exactOptional(),
   loadBalancer: z.strictObject({ hosts: lines, virtualRouterID: z.number(), virtualAddress: z.string().exactOptional() }).exactOptional(),
   apiServerHostPort: z.number(),
+  encryptsPods: flag,
   apiServerHost: z.string().exactOptional(),
   onControlPlanes: z.strictObject({ virtualRouterID: z.number() }).exactOptional(),
   formerEndpoints: z.array(z.strictObject({ host: z.string(), port: z.number() })).exactOptional(),

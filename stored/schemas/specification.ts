@@ -380,6 +380,7 @@ export const desiredCluster = objectOf<DesiredCluster>()({
   autoscaler: desiredAutoscaler.exactOptional(),
   egress: clusterEgress.exactOptional(),
   firewall: firewall.exactOptional(),
+  podEncryption: z.enum(['on', 'off', 'auto']).exactOptional(),
   rotateKeys: rotateKeys.exactOptional(),
   secretsSeed: z.number().exactOptional(),
   runtime: runtime.exactOptional(),

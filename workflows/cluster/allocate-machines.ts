@@ -20,6 +20,7 @@ import { onHost } from '../contracts/host-activities.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 import { templateWhileHeld } from '../../domain/plan/control-plane-rollout.ts';
 import { takePlannedHosts } from '../../domain/commands/planned-hosts.ts';
+import { listRequirements, podTrafficOf } from '../../domain/hosts/pod-encryption.ts';
 
 /**
  * Allocates the cluster's subnet and endpoint, and a name, address and SSH port for each missing Machine. They are recorded before anything
@@ -60,6 +61,8 @@ async function allocateAll(inbox: ClusterInbox): Promise<void> {
   const { identity, desired, machines } = inbox.current();
   const { podCIDR, serviceCIDR, apiServerPort } = desired.network;
   const missing = nameMissingMachines({ desired, existing: machines, newUid: uuid4 });
+  const traffic = podTrafficOf(inbox.current());
+  const pods = traffic && { traffic, requirements: listRequirements(desired) };
   const { places, ...allocation } = await onHost(servingHost(inbox.current()), {
     summary: `subnet, endpoint and ${missing.length} SSH ports`,
   }).quick.allocateNewCluster({
@@ -68,7 +71,7 @@ async function allocateAll(inbox: ClusterInbox): Promise<void> {
     apiServerPort,
     names: missing.map(({ name }) => name),
     others: machines.map(({ name }) => name),
-    ...defined({ endpoint: desired.endpoint, hosts: hostsFor(inbox.current(), missing) }),
+    ...defined({ endpoint: desired.endpoint, pods, hosts: hostsFor(inbox.current(), missing) }),
   });
   inbox.update((state) =>
     addMachines(
@@ -106,8 +109,11 @@ export async function allocateMachines(inbox: ClusterInbox, desired: DesiredClus
 /** Returns, by Machine name, what each Machine requires of its SSH host. Undefined if none of the Machines runs on an SSH host. */
 function hostsFor(state: ClusterState, missing: readonly NamedMachine[]): HostRequests | undefined {
   const { hosts } = takePlannedHosts(state, missing);
+  const podTraffic = podTrafficOf(state);
   const requests = missing.flatMap(({ name, role, failureDomain, infrastructure: { ssh: requirements } }) =>
-    requirements === undefined ? [] : [[name, { requirements, role, ...defined({ failureDomain, planned: hosts.get(name) }) }] as const],
+    requirements === undefined
+      ? []
+      : [[name, { requirements, role, ...defined({ failureDomain, podTraffic, planned: hosts.get(name) }) }] as const],
   );
   return requests.length === 0 ? undefined : Object.fromEntries(requests);
 }

@@ -64,5 +64,11 @@ function surveyRequest({
   if (allocation === undefined) throw refusal('Conflict', [`cluster ${cluster.name} has no Machines yet`]);
   const desired = atVersions(backup.desired, backup.kubernetesVersion);
   const quorum = members === undefined ? undefined : quorumOf(members);
-  return { cluster, allocation, desired, hosts: hostsOf(desired, ownersIn(desired)), ...defined({ quorum, endpoint, isLost }) };
+  return {
+    cluster,
+    allocation,
+    desired,
+    hosts: hostsOf({ desired, allocation }, ownersIn(desired)),
+    ...defined({ quorum, endpoint, isLost }),
+  };
 }

@@ -1,10 +1,10 @@
 import type { createPlanActivities } from '../../activities/entry/plan-activities.ts';
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { defined } from '../../api/defined.ts';
 import { needsHostCount, rollsOutOnHosts } from '../../domain/rollout/upgrade-way.ts';
 import { describeOwner, findDesired, ownersIn, type Owner } from '../../domain/state/owner.ts';
+import { podTrafficOf } from '../../domain/hosts/pod-encryption.ts';
 
 type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observePlanFacts']>[0];
 
@@ -21,18 +21,22 @@ export function factsRequest(state: ClusterState, allocation: ClusterAllocation)
     machines,
     data: true,
     ...defined({ checks: desired.checks }),
-    ...(owners.length === 0 ? {} : { hosts: hostsOf(desired, owners) }),
+    ...(owners.length === 0 ? {} : { hosts: hostsOf({ desired, allocation }, owners) }),
   };
 }
 
 /** Returns what each of these owners requires of a host, to count the free ones. */
-export function hostsOf(desired: DesiredCluster, owners: readonly Owner[]): NonNullable<FactsRequest['hosts']> {
+export function hostsOf(
+  cluster: Pick<ClusterState, 'desired' | 'allocation'>,
+  owners: readonly Owner[],
+): NonNullable<FactsRequest['hosts']> {
+  const podTraffic = podTrafficOf(cluster);
   const hosts = owners.map((owner) => {
-    const wanted = findDesired(desired, owner);
+    const wanted = findDesired(cluster.desired, owner);
     const failureDomain = wanted !== undefined && 'failureDomain' in wanted ? wanted.failureDomain : undefined;
     return [
       describeOwner(owner),
-      { requirements: wanted?.infrastructure.ssh ?? {}, role: owner.role, ...defined({ failureDomain }) },
+      { requirements: wanted?.infrastructure.ssh ?? {}, role: owner.role, ...defined({ failureDomain, podTraffic }) },
     ] as const;
   });
   return Object.fromEntries(hosts);

@@ -40,6 +40,7 @@ import { warnOfArguments } from '../../domain/kubeadm/argument-effects.ts';
 import { warnOfLeftParts } from '../../domain/rollout/template-parts.ts';
 import { warnOfIgnored } from '../../api/compare/compare-desired.ts';
 import { describeServers } from '../../domain/plan/list-servers.ts';
+import { listRequirements, podTrafficOf } from '../../domain/hosts/pod-encryption.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
@@ -88,12 +89,23 @@ async function withHosts(
   const turns = decision.action === 'accept' ? listHostTurns(decision.state.desired, plan.steps) : [];
   if (decision.action !== 'accept' || turns.length === 0) return plan;
   const { identity: cluster, desired } = decision.state;
-  const { hosts, warnings, storedTypes } = await previewHosts({
+  const traffic = podTrafficOf(decision.state);
+  const isNew = decision.state.allocation === undefined;
+  const {
+    hosts,
+    warnings,
+    storedTypes,
+    refusals = [],
+    podTraffic,
+  } = await previewHosts({
+    ...(traffic !== undefined && { pods: { traffic, requirements: listRequirements(desired), isNew } }),
     cluster,
     turns,
     comingHosts,
     reserved: [...takenHosts, ...(desired.endpoint?.loadBalancer?.hosts ?? [])],
   });
+  if (refusals.length > 0) return { cluster: plan.cluster, action: 'refuse', refusal: 'Conflict', reasons: refusals, ...nothing };
+  const declined = isNew && desired.podEncryption === 'off' ? 'not encrypted, as the manifest asks' : undefined;
   const steps = plan.steps.map((step) =>
     step.kind === 'ProvisionMachine' ? { ...step, ...defined({ host: hosts[step.machine ?? ''] }) } : step,
   );
@@ -101,7 +113,7 @@ async function withHosts(
   return {
     ...plan,
     steps,
-    ...defined({ order, paidFor: describeServers(desired, steps, { ...storedTypes, ...serverTypes }) }),
+    ...defined({ order, podTraffic: podTraffic ?? declined, paidFor: describeServers(desired, steps, { ...storedTypes, ...serverTypes }) }),
     ...withoutEmpty({ warnings: [...(plan.warnings ?? []), ...warnings] }),
   };
 }

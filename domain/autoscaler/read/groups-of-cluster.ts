@@ -19,6 +19,7 @@ import { withoutEmpty } from '../../../api/generate/without-empty.ts';
 import { kubeletSettings, type HostSize } from '../../kubeadm/kubelet-drop-in.ts';
 import { countRoom, findSpec, nodeLabelsOf, withSpec, type OrderSpec, type PoolState } from '../../hosts/order.ts';
 import { restsUntilWindow } from '../../state/windows.ts';
+import { podTrafficOf } from '../../hosts/pod-encryption.ts';
 
 export type Installation = {
   /** Hosts in Slipway's inventory. Set only if the cluster's Machines run on hosts. */
@@ -64,7 +65,10 @@ function groupFactsOf(
   const owner = { role: 'worker', name: deployment.name } as const;
   const machines = machinesOf(state.machines, owner).filter(isStaying);
   const { infrastructure, failureDomain } = deployment;
-  const request = infrastructure.ssh && { requirements: infrastructure.ssh, ...defined({ failureDomain }) };
+  const request = infrastructure.ssh && {
+    requirements: infrastructure.ssh,
+    ...defined({ failureDomain, podTraffic: podTrafficOf(state) }),
+  };
   const unplaced = Math.max(0, deployment.replicas - machines.length);
   // Number of hosts left for a scale-up, after the Machines that still wait for a host.
   const spareHosts = request && Math.max(0, countRoom(request, state.identity, { hosts, pools }) - unplaced);
