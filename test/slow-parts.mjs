@@ -81,6 +81,7 @@ export const slowParts = {
   'hosts-endpoint': full('hosts/load-balancer', 'hosts/kube-vip', 'hosts/replace-load-balancer'),
   'hosts-pools': full('hosts/provisioner', 'hosts/recover-pool', 'hosts/autoscaler', 'hosts/cloud-controller'),
   'vm-server': full('hosts/server'),
+  'vm-wireguard': full('hosts/wireguard'),
   'vm-arm64': full('hosts/arm64'),
   'vm-libvirt': full('hosts/libvirt'),
   'vm-image': full('hosts/immutable'),

@@ -46,7 +46,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: >-
           apt-get update && apt-get install --yes --no-install-recommends fdisk hcloud-cli jq libvirt-clients mmdebstrap ostree
-          qemu-system-arm qemu-system-x86 qemu-user-static qemu-utils xorriso
+          qemu-system-arm qemu-system-x86 qemu-user-static qemu-utils tcpdump xorriso
       - uses: actions/setup-go@v6
         with: { go-version: '1.27', cache: false }
       - uses: mamba-org/setup-micromamba@v2

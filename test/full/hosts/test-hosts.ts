@@ -7,7 +7,7 @@ import { machineRights, kernelModulesMount } from '../../../activities/docker/co
 import { createEngineLimits } from '../../../activities/docker/engine-limits.ts';
 import { createSshKey, type SshKey } from '../../../activities/pki/ssh-keys.ts';
 import { readHostKey } from '../../../activities/hosts/read-host-key.ts';
-import { docker } from '../../e2e/harness/docker.ts';
+import { docker, readInside } from '../../e2e/harness/docker.ts';
 import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
 import { until } from '../../e2e/harness/until.ts';
 
@@ -46,19 +46,23 @@ export async function startTestHosts({
   label,
   image = `slipway/base:${versions.debian}`,
   shared = {},
+  subnet,
 }: {
   readonly count: number;
   readonly label: string;
   readonly image?: string;
   /** Read-only mounts: for each path in a host, the path on this computer. */
   readonly shared?: Readonly<Record<string, string>>;
+  /** A /24 network that need not be private. Its Docker network is internal, so that no packet leaves this computer. */
+  readonly subnet?: string;
 }): Promise<TestHosts> {
   const id = `${label}-${randomBytes(3).toString('hex')}`;
   const key = createSshKey('owner');
   const signal = AbortSignal.timeout(60_000);
   const limits = await createEngineLimits(docker)({ image, labels: {}, signal });
   const labels = { [ownerLabel]: describeOwner() };
-  const { network, gateway } = await createNetwork({ Name: id, Labels: labels });
+  const apart = subnet !== undefined && { Internal: true, IPAM: { Config: [{ Subnet: subnet, Gateway: subnet.replace('0/24', '1') }] } };
+  const { network, gateway } = await createNetwork({ Name: id, Labels: labels, ...apart });
   const script = await readFile(entrypoint, 'utf8');
   const start = async (_: unknown, index: number): Promise<TestHost> => {
     const name = `${id}-${index + 1}`;
@@ -88,6 +92,10 @@ export async function startTestHosts({
   };
   const hosts = await Promise.all(Array.from({ length: count }, start));
   await Promise.all(hosts.map(untilAnswers));
+  if (apart)
+    await Promise.all(
+      hosts.map(({ name }) => readInside(name, `ip route replace default via ${gateway}; echo nameserver ${gateway} >/etc/resolv.conf`)),
+    );
   const networks = [network];
   return {
     hosts,

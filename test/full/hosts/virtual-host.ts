@@ -38,6 +38,8 @@ type Architecture = keyof typeof kinds;
 const forEmulation = 'no_timer_check tsc=reliable mitigations=off norandmaps';
 
 export type VirtualHost = {
+  /** Name of the bridge that carries all its packets. */
+  readonly bridge: string;
   /** Starts the virtual machine with `last` as the last octet of its IP address. Returns the address when sshd answers. */
   readonly boot: (last: number) => Promise<string>;
   /** Runs `sudo reboot`. The machine then stays silent until `boot`, like a server whose firmware checks its memory. */
@@ -96,6 +98,7 @@ export async function createVirtualHost(
   const untilDown = (): Promise<void> => untilTrue('the virtual host to shut down', () => machine?.exitCode === 0);
 
   return {
+    bridge,
     run,
     untilDown,
     async boot(last) {
@@ -114,7 +117,12 @@ export async function createVirtualHost(
           // A high PCI slot keeps the system's disk at /dev/vda.
           `virtio-blk-pci,drive=${name},serial=${name},addr=${10 + index}`,
         ]),
-        ['-netdev', 'tap,id=lan,script=./plug-in,downscript=no', '-device', 'virtio-net-pci,netdev=lan'],
+        [
+          '-netdev',
+          'tap,id=lan,script=./plug-in,downscript=no',
+          '-device',
+          `virtio-net-pci,netdev=lan,mac=52:54:00:12:34:${last.toString(16).padStart(2, '0')}`,
+        ],
       ];
       machine = spawn('setpriv', args.flat(), { cwd: folder, stdio: ['ignore', 'inherit', 'inherit'] });
       const { publicLine } = await until('sshd of the virtual host', () => readHostKey({ host: address, port: 22, timeoutMs: 30_000 }));
