@@ -1,6 +1,7 @@
 import type { DesiredCluster, HostRequirements } from '../../api/desired-cluster.ts';
 import type { ProvisionedPool } from '../../api/host-pool.ts';
 import { selects } from '../../api/label-selector.ts';
+import type { ClusterAllocation } from '../network/cluster-network.ts';
 import { isPublicIpv4 } from '../network/ipv4.ts';
 import { fail, type HostFinding } from './host-finding.ts';
 import type { Host, HostEntry, HostSummary } from './host.ts';
@@ -18,7 +19,7 @@ export type PodTraffic = 'encrypted' | 'private' | 'undecided';
 
 type Cluster = {
   readonly desired: Pick<DesiredCluster, 'podEncryption'>;
-  readonly allocation?: { readonly encryptsPods?: true } | undefined;
+  readonly allocation?: ClusterAllocation | undefined;
   readonly recovery?: object;
 };
 
