@@ -1,5 +1,6 @@
 import { readEmbeddedYaml } from './read/embedded-yaml.ts';
 import { isMap, valueIn } from './read/manifest-document.ts';
+import { TENANT_LABEL } from './tenant.ts';
 
 /** A Kubernetes object, parsed from a text that a ClusterResourceSet delivers. */
 export type DeliveredObject = Readonly<Record<string, unknown>> & {
@@ -36,6 +37,10 @@ export const KEEP_LABEL = 'slipway.dev/keep';
  * deletes or changes it.
  */
 export const isKept = ({ metadata: { labels } }: DeliveredObject): boolean => isMap(labels) && labels[KEEP_LABEL] === 'true';
+
+/** True for a Namespace of a tenant. */
+export const isOfTenant = ({ kind, metadata: { labels } }: DeliveredObject): boolean =>
+  kind === 'Namespace' && isMap(labels) && TENANT_LABEL in labels;
 
 /** Folder in which the container runtime looks for the configuration of the Pod network. */
 const CNI_FOLDER = /^\/etc\/cni(\/|$)/;

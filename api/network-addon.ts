@@ -4,3 +4,6 @@
  */
 export const NETWORK_ADDON_ANNOTATION = 'slipway.dev/network-addon';
 export const NETWORK_ADDON_VALUES = ['slipway', 'provided'] as const;
+
+/** "enforced" on a Cluster: its own network add-on enforces NetworkPolicies, although Slipway does not know that add-on. */
+export const NETWORK_POLICIES_ANNOTATION = 'slipway.dev/network-policies';

@@ -17,6 +17,7 @@ import { findOtherProvider } from './unsupported-kinds.ts';
 import { problemOfText } from './text-problem.ts';
 import { findEndingAuthorities } from '../validation/provided-rules.ts';
 import { findCancelledSafeguards } from '../validation/safeguard-warnings.ts';
+import { isolateTenants } from '../validation/tenant-isolation.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
 import { readDocuments, type ReadDocuments } from './yaml-documents.ts';
 import type { Wrong } from '../validation/wrong.ts';
@@ -57,7 +58,9 @@ export const parseDocuments = (written: ReadDocuments, source?: string): Manifes
   const { resources, problems } = checked;
   if (problems.length > 0) return { ok: false, problems };
   if (expandsTooFar(resources)) return { ok: false, problems: [describeTooLarge(`more than ${LIMITS.clusterBytes}`, source)] };
-  const cluster = { ...convertCluster(resources), ...defined({ transitionVariables: written.transitionVariables }) };
+  const isolated = isolateTenants(resources, convertCluster(resources));
+  if (isolated.problems.length > 0) return { ok: false, problems: sortProblems(isolated.problems) };
+  const cluster = { ...isolated.cluster, ...defined({ transitionVariables: written.transitionVariables }) };
   const bytes = new TextEncoder().encode(JSON.stringify(cluster)).length;
   if (bytes > LIMITS.clusterBytes) return { ok: false, problems: [describeTooLarge(String(bytes), source)] };
   const warnings = sortProblems([

@@ -14,7 +14,7 @@ import { readNodeGroup } from '../node-group.ts';
 import { selectNodeAnnotations } from '../node-labels.ts';
 import { CLUSTER_LABEL } from '../machine-labels.ts';
 import { textsAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
-import { NETWORK_ADDON_ANNOTATION } from '../network-addon.ts';
+import { NETWORK_ADDON_ANNOTATION, NETWORK_POLICIES_ANNOTATION } from '../network-addon.ts';
 import type { Resource } from '../read/read-resources.ts';
 import { PAUSED_ANNOTATION } from '../remediation.ts';
 import { findNearest } from './suggestions.ts';
@@ -28,7 +28,13 @@ const READ: readonly Resource['kind'][] = ['Cluster', 'KubeadmControlPlane', 'Ma
 const MOVE_LABEL = 'clusterctl.cluster.x-k8s.io/move';
 
 /** Slipway's own annotations of a Cluster, and those of a KubeadmControlPlane or MachineDeployment. */
-const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION, DELETION_PROTECTION_ANNOTATION, KUBE_PROXY_MODE_ANNOTATION];
+const OF_CLUSTER = [
+  APPROVE_BEFORE_ANNOTATION,
+  NETWORK_ADDON_ANNOTATION,
+  NETWORK_POLICIES_ANNOTATION,
+  DELETION_PROTECTION_ANNOTATION,
+  KUBE_PROXY_MODE_ANNOTATION,
+];
 const OF_OWNER = [ALLOW_DATA_LOSS_ANNOTATION, UPGRADE_ANNOTATION];
 const OF_PROXY: readonly string[] = Object.values(HELM_ANNOTATIONS);
 
