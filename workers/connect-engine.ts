@@ -1,7 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import Docker from 'dockerode';
+import { defined } from '../api/defined.ts';
 import { dockerEndpoint } from '../config/docker-endpoint.mjs';
+import { isLoopback } from '../config/proxy.mjs';
+import { runProgram } from '../config/run-program.mjs';
 
 const USUAL_SOCKET = '/var/run/docker.sock';
 
@@ -13,7 +17,7 @@ const USUAL_SOCKET = '/var/run/docker.sock';
 export function connectEngine(env: NodeJS.ProcessEnv = process.env): Docker {
   const { context, host, certificates } = dockerEndpoint(env);
   // dockerode reads DOCKER_HOST itself, and finds Docker Desktop's socket if the usual one is missing.
-  if (context === 'default') {
+  if (context === 'default' && host?.startsWith('ssh://') !== true) {
     return host === undefined && existsSync(USUAL_SOCKET) ? new Docker({ socketPath: USUAL_SOCKET }) : new Docker();
   }
   if (host === undefined) throw new Error(`Docker's context ${context} names no engine`);
@@ -22,7 +26,8 @@ export function connectEngine(env: NodeJS.ProcessEnv = process.env): Docker {
 
 function optionsOf(host: string, certificates: string | undefined, env: NodeJS.ProcessEnv): Docker.DockerOptions {
   if (host.startsWith('unix://')) return { socketPath: host.slice('unix://'.length) };
-  const { protocol, hostname, port, username } = new URL(host);
+  const url = new URL(host);
+  const { protocol, hostname, port, username } = url;
   const { SSH_AUTH_SOCK: agent } = env;
   if (protocol === 'ssh:') {
     return {
@@ -30,10 +35,26 @@ function optionsOf(host: string, certificates: string | undefined, env: NodeJS.P
       host: hostname,
       port: port === '' ? 22 : Number(port),
       username,
-      sshOptions: agent === undefined ? {} : { agent },
+      // Without this, docker-modem builds an invalid URL.
+      ...{ pathPrefix: '/' },
+      // ssh2 would accept any host key.
+      sshOptions: { ...defined({ agent }), ...(!isLoopback(url) && { hostVerifier: knownHostVerifier(url, env) }) },
     };
   }
   if (certificates === undefined) return { protocol: 'http', host: hostname, port };
   const [ca, cert, key] = ['ca.pem', 'cert.pem', 'key.pem'].map((name) => readFileSync(join(certificates, name), 'utf8'));
   return { protocol: 'https', host: hostname, port, ca, cert, key };
+}
+
+/** Accepts the host keys that the user's known_hosts has for the engine's host, where the docker command's ssh has recorded them. */
+function knownHostVerifier({ hostname, port }: URL, env: NodeJS.ProcessEnv) {
+  const address = hostname.replaceAll(/[[\]]/g, '');
+  const name = ['', '22'].includes(port) ? address : `[${address}]:${port}`;
+  const isKnown = async (key: Buffer): Promise<boolean> => {
+    const { stdout } = await runProgram('ssh-keygen', ['-F', name, '-f', join(env['HOME'] ?? homedir(), '.ssh', 'known_hosts')]);
+    const lines = String(stdout).split('\n');
+    const withKey = lines.filter((line) => line.split(/\s+/).includes(key.toString('base64')));
+    return withKey.length > 0 && !withKey.some((line) => line.startsWith('@'));
+  };
+  return (key: Buffer, answer: (isAccepted: boolean) => void): void => void isKnown(key).then(answer, () => answer(false));
 }
