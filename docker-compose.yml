@@ -5,7 +5,7 @@
 #
 #   npm run setup
 #   (umask 077; set -C; for name in POSTGRES STORE; do echo "SLIPWAY_${name}_PASSWORD=$(openssl rand -hex 24)"; done > .env)
-#   deploy/start.sh --close
+#   deploy/start.sh
 #   (umask 077; docker compose exec -T worker node dist/cli/bin.mjs user add "$USER" > temporal.toml)
 #   export TEMPORAL_CONFIG_FILE=$PWD/temporal.toml
 #   npx slipway status
@@ -13,7 +13,7 @@
 # Variables, from .env or the shell:
 #   SLIPWAY_POSTGRES_PASSWORD      required: password of Temporal's database role. PostgreSQL sets it only at its first start
 #   SLIPWAY_STORE_PASSWORD         required: password of the store's database role
-#   SLIPWAY_CLOSED                 1: only the holders of a token get in. `deploy/start.sh --close` writes it to .env
+#   SLIPWAY_CLOSED                 1: only the holders of a token get in. deploy/start.sh writes it to .env
 #   SLIPWAY_OPEN                   1, in its place: every user of this host may command all clusters
 #   SLIPWAY_HOST                   name of this host in the installation (default: local). Do not change it later
 #   SLIPWAY_TEMPORAL_PORT          port of Temporal (default: 7233, which `slipway up` uses too)
@@ -29,7 +29,7 @@
 #
 # Put other variables of the workers, such as SLIPWAY_BACKUPS, into the file worker.env.
 #
-# All ports listen on 127.0.0.1 only. An installation from before SLIPWAY_CLOSED needs neither variable, and stays open.
+# All ports listen on 127.0.0.1 only.
 name: slipway
 
 x-temporal: &temporal
@@ -94,7 +94,7 @@ services:
       start_period: 30s
 
   # Fails if the databases are those of Temporal 1.29 or 1.30, because Temporal must not skip a minor version.
-  # Also fails if a new installation would be open although nobody has asked for that.
+  # Also fails if the installation would be open although nobody has asked for that.
   temporal-upgrade-check:
     <<: *temporal
     image: *postgres
@@ -106,19 +106,19 @@ services:
       PGHOST: postgresql
       PGUSER: temporal
       PGPASSWORD: *password
-      CHOSEN: ${SLIPWAY_CLOSED:-}${SLIPWAY_OPEN:-}
+      CLOSED: ${SLIPWAY_CLOSED:-}
+      OPEN: ${SLIPWAY_OPEN:-}
     entrypoint: ['/bin/sh', '-euc']
     command:
       - |
         case $$(psql --tuples-only --no-align --command='select curr_version from schema_version' temporal_visibility 2>/dev/null) in
           1.9 | 1.1[0-3])
             echo "Temporal's databases are too old for this version, and were left unchanged. To upgrade them, run deploy/start.sh" >&2
-            exit 1 ;;
-          '')
-            [ -z "$$CHOSEN" ] || exit 0
-            echo "Nothing was installed. Run deploy/start.sh --close, or let every user of this host in: SLIPWAY_OPEN=1 in .env" >&2
             exit 1
         esac
+        [ -z "$$CLOSED" ] && [ "$$OPEN" != 1 ] || exit 0
+        echo "Temporal was not started. Run deploy/start.sh, or let every user of this host in: SLIPWAY_OPEN=1 in .env" >&2
+        exit 1
 
   # Creates Temporal's two databases, migrates their schemas to this version, and exits. Idempotent.
   temporal-schema:
@@ -167,10 +167,10 @@ services:
           cp ../temporal.toml .
           chown 1000 temporal.toml server.key token-keys.json
           chmod a+rX . server.crt
-        elif [ -n "$$OPEN" ]; then
+        elif [ "$$OPEN" = 1 ]; then
           rm -f "$$SLIPWAY_HOME/temporal.toml"
         elif [ -e "$$SLIPWAY_HOME/temporal.toml" ]; then
-          echo "This installation was closed, and .env does not say so. Run deploy/start.sh --close" >&2
+          echo "This installation was closed, and .env does not say so. Run deploy/start.sh" >&2
           exit 1
         fi
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Starts docker-compose.yml and waits until it is healthy. Takes the databases of Temporal 1.29 or 1.30 through each later minor version first.
-# With --close, only the holders of a token get in from then on.
+# Closes the installation, so that only the holders of a token get in, unless SLIPWAY_OPEN=1 is set. --close overrides that.
 set -eu
 case $* in '' | --close) ;; *) echo "usage: $0 [--close]" >&2; exit 2 ;; esac
 cd "$(dirname "$0")/.."
@@ -33,10 +33,16 @@ for version in $versions; do
   sleep "$seconds"
 done
 
-if [ $# -eq 1 ] && ! grep -qs '^SLIPWAY_CLOSED=1' .env; then
+is_recorded() { grep -Eqs "^ *(export +)?$1 *= *[\"']?1[\"']?([[:space:]]|$)" .env; }
+if is_recorded SLIPWAY_CLOSED; then
+  :
+elif [ $# -eq 0 ] && { is_recorded SLIPWAY_OPEN || [ "${SLIPWAY_OPEN:-}" = 1 ]; }; then
+  is_recorded SLIPWAY_OPEN || printf '\nSLIPWAY_OPEN=1\n' >> .env
+else
   docker compose stop worker second-worker
   printf '\nSLIPWAY_CLOSED=1\n' >> .env
-  echo 'Closing the installation. Each user needs a token: docker compose exec -T worker node dist/cli/bin.mjs user add NAME' >&2
+  echo 'Closing the installation; its clusters and histories stay. Each user and script needs a file in TEMPORAL_CONFIG_FILE:' >&2
+  echo '  docker compose exec -T worker node dist/cli/bin.mjs user add NAME > FILE' >&2
 fi
 
 # While a restarted Temporal loads its shards, a worker may exit. Docker restarts it, but Compose stops waiting, so this loop asks again.

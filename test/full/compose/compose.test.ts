@@ -103,7 +103,7 @@ test('the Docker Compose installation starts with two healthy Temporal workers a
   const [, passwords = 'false', ...rest] = composeFile.match(/(?<=^# {3})[a-z(].*/gm) ?? [];
   await sh(passwords);
   await expect(sh('docker compose up --detach --wait')).rejects.toThrow('temporal-upgrade-check');
-  expect(await sh('docker compose logs temporal-upgrade-check')).toContain('deploy/start.sh --close');
+  expect(await sh('docker compose logs temporal-upgrade-check')).toContain('Run deploy/start.sh');
   await sh(rest.slice(0, 2).join('\n'));
   storeId = /worker ready: .*store ([\w-]+)/.exec(await sh('docker compose logs worker'))?.[1];
 
@@ -121,6 +121,25 @@ test('a user of the host without a token gets nothing, and a lost line of .env d
   await expect(sh(stranger, toolPath('temporal'))).rejects.toThrow('Request unauthorized');
   expect((await fetch(`http://127.0.0.1:${ui}/api/v1/namespaces/slipway/workflows`)).status).toBe(403);
   await expect(sh('SLIPWAY_CLOSED= docker compose run --rm -T credentials')).rejects.toThrow('was closed');
+});
+
+test('the installation is open only while .env has that choice, and is closed without it', async () => {
+  const isOpen = async () => (await fetch(`http://127.0.0.1:${ui}/api/v1/namespaces/slipway/workflows`)).ok;
+  await sh('sed -i /SLIPWAY_CLOSED/d .env; SLIPWAY_OPEN=1 deploy/start.sh; unset SLIPWAY_OPEN; deploy/start.sh');
+  expect(await isOpen()).toBe(true);
+  await sh('sed -i /SLIPWAY_OPEN/d .env');
+  await expect(sh('docker compose up --detach --wait')).rejects.toThrow('temporal-upgrade-check');
+  const said = await sh('deploy/start.sh 2>&1');
+  expect([said.includes('user add NAME'), said.includes('eyJ'), await isOpen()]).toEqual([true, false, false]);
+});
+
+test("a user's link to the Web UI works once, and so does one that a worker prints", async () => {
+  for (const link of [await installation.succeed(['ui']), await sh('docker compose exec -T worker node dist/cli/bin.mjs ui')]) {
+    await page().goto(link);
+    await page().getByText('Saved Views').waitFor();
+    await page().goto(link);
+    await page().getByText('run slipway ui').waitFor();
+  }
 });
 
 test('a worker of the Docker Compose installation can send ping probes', async () => {

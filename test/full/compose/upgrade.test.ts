@@ -42,6 +42,7 @@ beforeAll(async () => {
     ...installation.env,
     ...Object.fromEntries(names.map((name, index) => [`SLIPWAY_${name}_PORT`, `${ports[index]}`])),
     COMPOSE_PROJECT_NAME: cluster,
+    SLIPWAY_OPEN: '',
     SLIPWAY_TEMPORAL_UPGRADE_SECONDS: '30',
   };
   sh = await cloneInto(at(''), env, oldestCompose);
@@ -90,22 +91,22 @@ test("docker compose up with today's file refuses to skip versions of Temporal, 
   expect(await sh('docker compose logs temporal-upgrade-check')).toContain('run deploy/start.sh');
 });
 
-test("the manual's command upgrades Temporal one minor version at a time, and the cluster stays managed", async () => {
+test("the manual's command upgrades Temporal one minor version at a time", async () => {
   const command = /then `(docker compose build[^`]+)`/.exec(readFileSync(at('clone/docs/production.md'), 'utf8'))?.[1] ?? 'false';
   const seen = new Set<string>();
   const watch = setInterval(() => void serverVersion().then((version) => seen.add(version), String), 2_000);
   await sh(command).finally(() => clearInterval(watch));
-  expect([...seen.add(await serverVersion())]).toEqual([...between, newestTemporal]);
-  await expectClusterManaged();
+  expect([...seen]).toEqual(between);
 });
 
-test('the installation stays open and says so, until one command closes it with its histories', async () => {
-  expect((await installation.run(['status'])).stderr).toMatch(/is open: .*deploy\/start.sh --close/);
-  await sh('deploy/start.sh --close');
+test('that command has closed the installation with its histories', async () => {
   expect(await installation.run(['get', 'clusters'])).toMatchObject({ code: 20, stdout: '' });
   await sh('docker compose exec -T worker node dist/cli/bin.mjs user add anna > ../anna.toml');
   installation.env['TEMPORAL_CONFIG_FILE'] = at('anna.toml');
-  expect((await installation.run(['status'])).stderr).not.toContain('is open');
+  expect(await installation.run(['status'])).toMatchObject({
+    stdout: expect.stringContaining(newestTemporal),
+    stderr: expect.not.stringContaining('is open'),
+  });
   await expectClusterManaged();
 });
 
