@@ -25,7 +25,7 @@ export const variables = /** @type {const} */ ({
   SLIPWAY_OPEN: {
     for: 'this host',
     default: '',
-    meaning: '`1`: a new installation lets every user of this computer in, as after `slipway up --open`',
+    meaning: '`1`: an installation that is not closed yet lets every user of this computer in, as after `slipway up --open`',
   },
   SLIPWAY_NO_SERVICE: {
     for: 'this host',

@@ -1,6 +1,7 @@
 import { requireSameVersion } from '../client/temporal/same-version.ts';
 import { closeSession, openSession, type TemporalSession } from '../client/temporal/session.ts';
 import { resolveTarget } from '../client/temporal/target.ts';
+import { closeFirst } from './local/close-first.ts';
 import { terminalReporter } from './terminal.ts';
 
 /**
@@ -10,7 +11,8 @@ import { terminalReporter } from './terminal.ts';
 export function withTemporal<T>(work: (session: TemporalSession) => Promise<T>): Promise<T> {
   return withAnyVersion(async (session) => {
     await requireSameVersion(session);
-    return work(session);
+    let closing: Promise<boolean> | undefined;
+    return work(Object.assign(session, { closeInstallation: () => (closing ??= closeFirst(session)) }));
   });
 }
 

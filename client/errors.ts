@@ -73,6 +73,9 @@ export class ConflictError extends CliError {
 /** Thrown if the cluster was deleted while the CLI sent it a request. A retry does not help. */
 export class DeletedClusterError extends ConflictError {}
 
+/** Thrown if the worker refuses hosts, because the installation is open without its owner's choice. */
+export class InstallationOpenError extends ConflictError {}
+
 export class NotSupportedError extends CliError {
   readonly kind = 'notSupported';
 }

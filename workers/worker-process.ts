@@ -10,6 +10,7 @@ import { workflowGeneration } from '../workflows/contracts/contracts.ts';
 import { ActivityGuard } from './activity-interceptor.ts';
 import { findWorkflows } from './bundle-workflows.ts';
 import { claimNamespace } from './claim-namespace.ts';
+import { closedOnly } from './closed-only.ts';
 import { readWorkerConfig, type WorkerConfig } from './config.ts';
 import type { composeActivities } from './dependencies.ts';
 import { createControlWorker, createHostWorkers } from './host-workers.ts';
@@ -17,6 +18,7 @@ import { createLogger } from './logger.ts';
 import { countClusters } from './metrics.ts';
 import { readerSinks } from './readers.ts';
 import { keepRotatingLogs } from './rotate-logs.ts';
+import { isOpenUnasked } from '../config/closing-choice.mjs';
 import { slipwayHome } from '../config/tool-paths.mjs';
 import { runWorkers, stopWorkers } from './run-workers.ts';
 import { connectTemporal } from './temporal-link.ts';
@@ -61,6 +63,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
       failed: warnOf('alerts could not be forwarded to their clusters'),
     }));
 
+  const door = { store, isOpenUnasked: () => isOpenUnasked(slipwayHome(env), env['TEMPORAL_ADDRESS']) };
   const common = {
     connection: temporal.native,
     namespace,
@@ -71,7 +74,9 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     // Holds heartbeats back for at most a second, because their replies deliver cancellations. The default delay is up to eight seconds.
     maxHeartbeatThrottleInterval: '1 second',
     defaultHeartbeatThrottleInterval: '1 second',
-    interceptors: { activity: [(context) => ({ inbound: new ActivityGuard(context) })] },
+    interceptors: {
+      activity: [(context) => ({ inbound: new ActivityGuard(context) }), (context) => ({ inbound: closedOnly(context, door) })],
+    },
   } satisfies Partial<WorkerOptions>;
   // Both task queues run workflows: clusters and requests on the control queue, steps on the host queue.
   const workflows = {

@@ -6,6 +6,7 @@ import { localHome, type LocalHome } from '../../client/local/home.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { needsBackups } from '../../domain/backup/wanted-schedule.ts';
 import { writeKeys } from '../backup/keys.ts';
+import { mustClose } from '../local/close-first.ts';
 import { findServiceObstacle, installService } from '../service/control-service.ts';
 import { isInstalled, serviceManager } from '../service/service-manager.ts';
 import { writeWarning } from '../terminal.ts';
@@ -41,12 +42,14 @@ function settling(session: TemporalSession, { isFirst, isKeyExported }: Readonly
   const installs = wantsService && obstacle === undefined;
   return {
     changes: [
+      ...(mustClose(session) ? ['this installation is closed, so that only you can command it'] : []),
       ...(isKeyExported
         ? []
         : [`the backup key is written to ${keyFolder(home)}; move it to another computer, because no backup opens without it`]),
       ...(installs ? [`Slipway becomes a service that ${serviceManager.name} starts ${serviceManager.starts}, so that backups go on`] : []),
     ],
     async carryOut() {
+      await session.closeInstallation?.();
       if (!isKeyExported) await writeKeys(session, prepareKeyFile(home));
       if (installs) await tryService(home);
       else if (obstacle !== undefined) writeWarning(`no service is installed, because ${obstacle}`);

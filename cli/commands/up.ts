@@ -40,6 +40,7 @@ type HiddenFlags = {
   readonly supervised?: true;
   readonly webUiGate?: string[];
   readonly writeCredentials?: true;
+  readonly forCommand?: true;
 };
 
 export function register(command: Command): void {
@@ -48,7 +49,7 @@ export function register(command: Command): void {
       "Starts Temporal's server (with its Web UI) and a worker on this host, and waits until both answer.\n" +
         'Running processes are kept, except a worker of another version, which is replaced. Every stored cluster and fleet is continued.\n' +
         "The worker's variables, such as SLIPWAY_BACKUPS, stay set until you change them; an empty value removes one.\n" +
-        'A new installation is closed: only who can read SLIPWAY_HOME can use it (docs/security.md).\n' +
+        'Closes the installation unless you have chosen --open: only who can read SLIPWAY_HOME can use it (docs/security.md).\n' +
         'If TEMPORAL_ADDRESS or a profile names a server, only the worker is started.',
     )
     .option('--port <port>', `port of Temporal's server (SLIPWAY_TEMPORAL_PORT, default ${variables.SLIPWAY_TEMPORAL_PORT.default})`)
@@ -56,10 +57,11 @@ export function register(command: Command): void {
     .option('--simulator', 'also start the simulator, for clusters with backend.inMemory; apply starts it when it is needed')
     .option('--simulator-speed <factor>', `how many times faster time passes in the simulator (default ${defaultSimulatorSpeed})`)
     .option('--service', 'install or update a service of your user (systemd, launchd) that starts them at boot and after a crash')
-    .addOption(new Option('--close', 'close an existing installation; its clusters and histories stay').conflicts('open'))
-    .option('--open', "use Temporal's development server, which lets every user of this computer in (SLIPWAY_OPEN)")
+    .addOption(new Option('--close', 'take an earlier --open back; clusters and histories stay').conflicts('open'))
+    .option('--open', "use Temporal's development server, which lets every user of this computer in, until --close (SLIPWAY_OPEN)")
     .addOption(new Option('--web-ui-gate <urls...>', 'be the gate at the first URL for the Web UI at the second').hideHelp())
     .addOption(new Option('--write-credentials', 'create the credentials for the server at TEMPORAL_ADDRESS').hideHelp())
+    .addOption(new Option('--for-command', 'print no next commands, because another command goes on').hideHelp())
     // Installed services call these two flags, so later versions must keep them.
     .addOption(new Option('--supervise <home>', 'be the main process of the service').hideHelp())
     .addOption(new Option('--supervised', 'start the processes for the service').hideHelp())
@@ -67,9 +69,16 @@ export function register(command: Command): void {
       if (flags.supervise !== undefined) await supervise(localHome({ SLIPWAY_HOME: flags.supervise }));
       else if (flags.webUiGate !== undefined) await serveGate(localHome(), flags.webUiGate);
       else if (flags.writeCredentials === true) await ensureCredentials(localHome(), resolveTarget());
-      else if (flags.supervised === true) await startProcesses(localHome(), flags, { usesDocker: true });
+      else if (flags.supervised === true) await startForService(localHome(), flags);
+      else if (flags.forCommand === true) await bringUp(flags, { usesDocker: false });
       else tellNext(await bringUp(flags));
     });
+}
+
+/** Compiles nothing, because clusters would go without backups and remediation meanwhile. */
+async function startForService(home: LocalHome, flags: UpFlags & HiddenFlags): Promise<void> {
+  await chooseClosing(home, {}, { mayCompile: false });
+  await startProcesses(home, flags, { usesDocker: true });
 }
 
 function tellNext({ hasOwnServer, installation }: RunningInstallation): void {

@@ -15,6 +15,7 @@ import { tellAdded, terminalDialog } from './terminal-dialog.ts';
 import { warnIfOpen } from '../local/closing.ts';
 import { localHome } from '../../client/local/home.ts';
 import type { HostWithKey } from '../../client/hosts/host-with-key.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { HostRefusal } from '../../domain/hosts/match-host.ts';
 
 type JumpFlags = { readonly jump?: string; readonly jumpKeyFile?: string; readonly jumpFingerprint?: string };
@@ -39,7 +40,6 @@ const refuse = (what: string) => new UsageError({ what, unchanged: 'nothing was 
  * @throws UsageError before anything is sent; ConflictError or HostUnfitError for the first host that is refused
  */
 export async function addHosts(addresses: readonly string[], flags: AddFlags): Promise<void> {
-  warnIfOpen(localHome());
   if (addresses.length > 1 && (flags.name ?? flags.fingerprint) !== undefined) throw refuse('--name and --fingerprint apply to one host');
   const hosts = addresses.map((given) => {
     const [, user = flags.user, address = given] = (flags.user === undefined && /^([^@]+)@(.+)$/.exec(given)) || [];
@@ -54,6 +54,7 @@ export async function addHosts(addresses: readonly string[], flags: AddFlags): P
   if (keyFile !== undefined && hosts.some(({ user }) => user === undefined)) throw refuse("required option '--user <user>' not specified");
   const [key, jumpKey] = await Promise.all([keyFile, jumpKeyFile].map(async (path) => path && requireKey(path)));
   await withTemporal(async (session) => {
+    await closeOrWarn(session);
     const send = async ({ described, key: own }: Pick<HostWithKey, 'described' | 'key'>): Promise<HostRefusal | undefined> => {
       const [sealed = '', ofJump] = await sealForInventory(session, [own, ...(jumpKey === undefined ? [] : [jumpKey])]);
       const [answer] = await askInventory(session, 'addHosts', {
@@ -71,6 +72,12 @@ export async function addHosts(addresses: readonly string[], flags: AddFlags): P
       throw new (kind === 'conflict' ? ConflictError : HostUnfitError)({ what, unchanged, next });
     }
   });
+}
+
+/** Does not wait for the worker's refusal, because a login is installed on the host before the request is sent. */
+async function closeOrWarn(session: TemporalSession): Promise<void> {
+  await session.closeInstallation?.();
+  warnIfOpen(localHome());
 }
 
 /** @throws UsageError */
@@ -121,7 +128,6 @@ export type ImportFlags = JumpFlags &
  * @throws InvalidManifestError before anything is sent; PartialError if hosts are refused
  */
 export async function importHosts(flags: ImportFlags): Promise<void> {
-  warnIfOpen(localHome());
   const { user, keyFile, pool, jump, jumpKeyFile, jumpFingerprint } = flags;
   const ofJump = orRefuse(readHostFields(toFields(defined({ jump, jumpKeyFile, jumpFingerprint })), 1));
   const defaults = { ...defined({ user, keyFile, pool }), ...ofJump };
@@ -129,6 +135,7 @@ export async function importHosts(flags: ImportFlags): Promise<void> {
   const read = await Promise.all(files.map(async (file) => readHosts(file, defaults, flags)));
   const [hosts, pools] = [read.flatMap((each) => each.hosts), read.flatMap((each) => each.pools)];
   const { refusals, areFit } = await withTemporal(async (session) => {
+    await closeOrWarn(session);
     const dialog = terminalDialog();
     const changed = await savePools(session, pools, { dryRun: false, dialog });
     for (const { name } of pools) writeStory(`the provisioner of pool ${name} is ${changed.includes(name) ? 'stored' : 'unchanged'}`);

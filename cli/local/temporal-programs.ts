@@ -29,8 +29,8 @@ export async function requireServer(): Promise<void> {
   if (hasServer()) return;
   throw new SetupError({
     what: "Temporal's server, which a closed installation needs, is not installed",
-    unchanged: 'nothing was started or stopped',
-    next: ['slipway setup --only server', 'or, to let every user of this computer in: slipway up --open'],
+    unchanged: 'nothing was started, stopped or closed',
+    next: ['slipway setup --only server, then slipway up', 'or, to let every user of this computer in: slipway up --open'],
   });
 }
 

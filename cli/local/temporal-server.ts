@@ -10,13 +10,14 @@ import { hasStuckDatabase } from '../../client/temporal/stuck-database.ts';
 import { toolPath, ownerProfilePath } from '../../config/tool-paths.mjs';
 import { writeStory, writeWarning } from '../terminal.ts';
 import { rememberPorts, requireFreePorts, webUiPort } from './ports.ts';
-import { SERVER_GRACE_MS, stopRecorded, stopWebUi, WORKER_GRACE_MS } from './stop-process.ts';
+import { SERVER_GRACE_MS, stopRecorded, stopWebUi } from './stop-process.ts';
 import { migrateTemporalDatabase, forgetMembers, searchAttributeArgs } from './temporal-database.ts';
 import { readOwnerProfile } from '../../config/temporal-config.mjs';
 import { configureClosedServer } from './closed-server.ts';
 import { isClosed } from './closing.ts';
 import { credentialFiles, ensureCredentials, hasCredentials, ownUsers, revokeToken, SERVER_NAME } from './credentials.ts';
 import { requireCli, requireServer } from './temporal-programs.ts';
+import { stopForSuccessor } from './worker.ts';
 
 /** Performance setting for the development server, which otherwise rereads the definitions of search attributes all the time. */
 export const dynamicConfigArgs = ['--dynamic-config-value=system.forceSearchAttributesCacheRefreshOnRead=false'] as const;
@@ -35,10 +36,10 @@ export async function ensureTemporalServer(request: Request): Promise<{ readonly
   if (running !== undefined && !(await mustReplace(home, running))) return { record: running, started: false };
   const cli = await requireCli();
   if (closed) await requireServer();
-  await stopWebUi(home);
   // A worker's polls would wait a minute on its former connection.
   const hasOtherLogin = closed ? !hasCredentials(home) : existsSync(ownerProfilePath());
-  if (hasOtherLogin) await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS });
+  if (hasOtherLogin) await stopForSuccessor(home);
+  await stopWebUi(home);
   if (running !== undefined) await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS });
   await requireFreePorts([{ port, purpose: "Temporal's server", flag: '--port', variable: 'SLIPWAY_TEMPORAL_PORT' }, webUiPort(uiPort)]);
   const isMigrated = await migrateTemporalDatabase(cli, home.database, { creates: closed });

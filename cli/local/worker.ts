@@ -62,22 +62,36 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession, is
   const isOther = running.version !== slipwayVersion() || running.generation !== workflowGeneration;
   // The worker is also replaced if its code has changed, which happens in a checkout without a new version.
   const isReplaced = isOther || hasCodeChangedSince(productRoot, running.startedAt);
-  // Refuses a running worker that uses a different store, unless SLIPWAY_STORE is unset and the worker is not being replaced.
-  if ((isReplaced || readVariable('SLIPWAY_STORE') !== undefined) && running.store !== undefined && running.store !== shownStore(home)) {
-    throw new ConflictError({
-      what: `the running worker (process ${running.pid}) uses the store in ${running.store}`,
-      where: `wanted: ${shownStore(home)}`,
-      unchanged: 'nothing was started or stopped',
-      next: ['set SLIPWAY_STORE to that store, or', 'slipway down, then slipway up'],
-    });
-  }
   if (isReplaced) {
-    keepWorkersVariables(home);
-    await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS });
+    await stopForSuccessor(home);
     return { ...(await start()), replaced: running.version };
   }
+  if (readVariable('SLIPWAY_STORE') !== undefined) refuseOtherStore(home, running);
   if (!isSupervised) refuseOtherVariables(home, known, wanted);
   return { record: running, started: false, installation: await answerWhenPolling(session, running) };
+}
+
+/**
+ * Stops the running worker, and keeps its variables for the next one.
+ * @throws ConflictError if a worker of this command could not go on with its clusters
+ */
+export async function stopForSuccessor(home: LocalHome): Promise<void> {
+  const running = runningRecord(home, 'worker');
+  if (running === undefined) return;
+  refuseDowngrade(running);
+  refuseOtherStore(home, running);
+  keepWorkersVariables(home);
+  await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS });
+}
+
+function refuseOtherStore(home: LocalHome, { pid, store }: ProcessRecord): void {
+  if (store === undefined || store === shownStore(home)) return;
+  throw new ConflictError({
+    what: `the running worker (process ${pid}) uses the store in ${store}`,
+    where: `wanted: ${shownStore(home)}`,
+    unchanged: 'nothing was started or stopped',
+    next: ['set SLIPWAY_STORE to that store, or', 'slipway down, then slipway up'],
+  });
 }
 
 /** @throws ConflictError if the running worker is of a newer workflow generation, whose clusters this version could not manage */

@@ -9,6 +9,7 @@ import { isRead, readersWorkflowId, readQuery, readWorkflowId, type Read } from 
 import { requestKinds, type RequestType } from '../../workflows/contracts/request-kinds.ts';
 import { clusterNameKey, startUnlisted } from '../../workflows/contracts/search-attributes.ts';
 import { currentActor, currentCaller } from '../actor.ts';
+import { InstallationOpenError } from '../errors.ts';
 import { localHome } from '../local/home.ts';
 import { isRunning, readRecord } from '../local/process-record.ts';
 import { translateFailure } from './failures.ts';
@@ -33,13 +34,22 @@ type WorkflowRequest<Type extends RequestType> = Omit<Attempt, 'session'> & {
 };
 
 /**
- * Starts a short workflow and waits for its result.
+ * Starts a short workflow and waits for its result. Repeats it after closing the installation, if the worker asks for that.
  * @throws NoWorkerError as soon as it is clear that no worker runs; CliError if the workflow fails
  */
 export async function runWorkflow<Type extends RequestType>(
   session: TemporalSession,
   request: WorkflowRequest<Type>,
 ): Promise<ResultOf<Type>> {
+  try {
+    return await runOnce(session, request);
+  } catch (error) {
+    if (error instanceof InstallationOpenError && (await session.closeInstallation?.()) === true) return runOnce(session, request);
+    throw error;
+  }
+}
+
+async function runOnce<Type extends RequestType>(session: TemporalSession, request: WorkflowRequest<Type>): Promise<ResultOf<Type>> {
   const { type, idPrefix, input, timeoutMs = 60_000, ...attempt } = request;
   const isChange = requestKinds[type] === 'change';
   const workflowId = `${idPrefix}-${randomBytes(4).toString('hex')}`;

@@ -22,6 +22,8 @@ export type TemporalSession = {
   /** Temporal client that rejects queries to closed workflows. */
   readonly openClient: WorkflowClient;
   readonly reporter: Reporter;
+  /** Closes the installation and reconnects this session. Returns false if it cannot. Only the CLI sets it. */
+  readonly closeInstallation?: () => Promise<boolean>;
 };
 
 /** Connects to Temporal. `patienceMs`: how long to wait for a server on this host that accepts connections but does not answer. */

@@ -59,7 +59,6 @@ describe.each(opened)(
       };
       await installation.up();
       told = installation.transcript.at(-1)?.stderr ?? '';
-      if (hasServer()) await succeed('up', '--close');
     }, 300_000);
 
     afterAll(async () => {
@@ -73,7 +72,7 @@ describe.each(opened)(
         .join(', ');
       expect(told).toContain(`taken over from an older version: ${names}`);
       expect(told).not.toContain('was not taken over');
-      expect(told).toMatch(/this installation is open: .*slipway up --close/);
+      expect(told).toMatch(hasServer() ? /is being closed[^]*slipway user add/ : /this installation is open: .*slipway up --close/);
     });
 
     test('after an upgrade of Slipway, all Machines stay, and only those of the Kubernetes upgrade are outdated', async () => {

@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { hasServer } from '../../cli/local/temporal-programs.ts';
 import { findFreePorts } from '../e2e/harness/free-ports.ts';
 import type { Installation } from '../e2e/harness/installation.ts';
 import { useOwnSoftware } from '../e2e/harness/own-software.ts';
@@ -35,7 +34,6 @@ export async function startRelease({ home, env, succeed, up }: Installation, com
       await released(['down']);
       await setUp(thisCheckout);
       await up();
-      if (hasServer()) await succeed(['up', '--close']);
     },
   };
 }
