@@ -33,10 +33,9 @@ function optionsOf(host: string, certificates: string | undefined, env: NodeJS.P
     return {
       protocol: 'ssh',
       host: hostname,
-      port: port === '' ? 22 : Number(port),
+      // With a port, even the usual one, docker-modem builds a URL that Node.js refuses.
+      port: port === '22' ? '' : port,
       username,
-      // Without this, docker-modem builds an invalid URL.
-      ...{ pathPrefix: '/' },
       // ssh2 would accept any host key.
       sshOptions: { ...defined({ agent }), ...(!isLoopback(url) && { hostVerifier: knownHostVerifier(url, env) }) },
     };
