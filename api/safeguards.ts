@@ -25,11 +25,13 @@ export const hasOwnAuditLog = (args: Readonly<Record<string, unknown>>): boolean
 /** True if a file of the manifest is named like a kubeadm patch for the kubelet's configuration. */
 export const isKubeletPatch = ({ path }: { readonly path: string }): boolean => /\/kubeletconfiguration[^/]*$/.test(path);
 
-/** The safeguard of hosts' ports. It is not part of a Machine's template. A stored cluster has it only if it is on. */
+/** The safeguard of hosts' ports. It is not part of a Machine's template. A stored cluster that lacks it has not chosen yet. */
 export type Firewall = {
-  /** Set only in a manifest, for `firewall: false`. */
   readonly isOff?: true;
   readonly trustedNetworks?: readonly string[];
   /** Undefined: the API answers everybody. */
   readonly apiNetworks?: readonly string[];
 };
+
+export const hasFirewall = (firewall: Firewall | undefined): firewall is Firewall & { readonly isOff?: never } =>
+  firewall !== undefined && firewall.isOff !== true;

@@ -10,6 +10,8 @@ import { countSubnets, listClaimedHosts } from '../activities/docker/claims.ts';
 import { describeEngine, identifyEngine } from '../activities/docker/describe-engine.ts';
 import { createHelmRunner } from '../activities/helm/run-helm.ts';
 import { createForgetNode } from '../activities/hosts/forget-node.ts';
+import { keepFirewall } from '../activities/hosts/firewall.ts';
+import { untilAllEnded } from '../activities/runtime/until-all-ended.ts';
 import { maintainHosts } from '../activities/hosts/maintain-hosts.ts';
 import { createApiClients } from '../activities/kubernetes/api-client.ts';
 import { createApiProxy } from '../activities/hosts/api-proxy.ts';
@@ -54,7 +56,7 @@ import { IDENTITY_KEY } from '../activities/store/store-identity.ts';
 import { migrateOwnStore } from './migration.ts';
 import { composeMirrors, connectMirrors } from './mirrors.ts';
 import { composeKeeper } from './continuation.ts';
-import type { ClusterRecord } from '../stored/cluster-record.ts';
+import { type ClusterRecord, stateOf } from '../stored/cluster-record.ts';
 import { createActivities } from '../activities/all.ts';
 import packageJson from '../package.json' with { type: 'json' };
 
@@ -220,8 +222,10 @@ export async function composeActivities(
           forgetNode,
           signal,
           warn,
-          listFirewalled: async () =>
-            (await records.list()).flatMap(({ identity, desired, work }) => (desired.firewall && !work?.movedOn ? identity : [])),
+          keepFirewalls: async () => {
+            const states = (await records.list()).flatMap((record) => stateOf(record) ?? []).filter(({ movedOn }) => !movedOn);
+            await untilAllEnded(states.map((state) => keepFirewall(hosts, state, services.workload, signal)));
+          },
           mayClean: async () => (await records.list()).every(({ work }) => !work?.movedOn),
         }),
         keepPoolsStarted({

@@ -25,7 +25,7 @@ import { defined } from '../../api/defined.ts';
 import { hostTarget } from '../hosts/host-target.ts';
 import { removeLoginScript } from '../../domain/hosts/own-login.ts';
 import { SshError } from '../ssh/errors.ts';
-import { admitHosts } from '../hosts/firewall.ts';
+import { admitHosts } from '../hosts/admit-hosts.ts';
 import { type ServerTypes, listServerTypes } from '../../domain/plan/list-servers.ts';
 import { previewPodTraffic, type PodPreview, type PodsToPreview } from '../hosts/pod-encryption.ts';
 
@@ -76,7 +76,7 @@ export function createInventoryActivities(deps: {
       const jumpKey = sealedJumpKey && readSealedText(box.unseal(sealedJumpKey, 'host-key'));
       const added = await addHost({ inventory, described, privateKey, jumpKey, trustOnFirstUse, signal: cancellationSignal(), now });
       if ('refused' in added) return added;
-      if (added.movedIn !== undefined) await admitHosts(deps, added.movedIn.cluster, cancellationSignal());
+      if (added.movedIn !== undefined) await admitHosts(deps, { cluster: added.movedIn.cluster }, cancellationSignal());
       return withoutCommands(added);
     },
 

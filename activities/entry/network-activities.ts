@@ -25,7 +25,7 @@ type InfrastructureRequest = ClusterScope & {
 };
 
 /** Sets up what a cluster's Machines share: network, load balancer and keys. Each activity is idempotent. */
-export function createNetworkActivities({ provider, secrets }: Services) {
+export function createNetworkActivities({ provider, secrets, workload }: Services) {
   return onHostQueue({
     /**
      * Claims a new cluster's network, and an SSH port or a host for each Machine in `names`. Releases leftover claims of an earlier
@@ -54,13 +54,13 @@ export function createNetworkActivities({ provider, secrets }: Services) {
         const setup = egress && (await prepareEgress(secrets, egress, { own: [], hasRuntime: false }));
         await provider.endpoint.ensure({ ...request, ...defined({ egress: setup }) }, signal);
         const onLoadBalancer = firewall?.apiNetworks && { ...request, settings: firewall, machines: [], hasLoadBalancer: true };
-        if (onLoadBalancer !== undefined) await provider.machines.setFirewall?.(onLoadBalancer, signal);
+        if (onLoadBalancer !== undefined) await provider.machines.setFirewall?.(onLoadBalancer, workload, signal);
         if (backends.length > 0) await provider.endpoint.setBackends(request, backends, signal);
       };
       await untilAllEnded([secrets.ensure(request.cluster, pki), ensureEndpoint()]);
     },
-    async setFirewall(request: FirewallRequest): Promise<void> {
-      await provider.machines.setFirewall?.(request, cancellationSignal());
+    async setFirewall(request: FirewallRequest): Promise<readonly string[]> {
+      return (await provider.machines.setFirewall?.(request, workload, cancellationSignal())) ?? [];
     },
     async setBackends(request: ClusterScope & { backends: readonly Backend[] }): Promise<void> {
       await provider.endpoint.setBackends(request, request.backends, cancellationSignal());

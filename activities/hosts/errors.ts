@@ -1,5 +1,6 @@
 import { howToFree } from '../../domain/hosts/match-host.ts';
 import type { HostClaim } from '../../domain/hosts/host.ts';
+import { takenBackError } from '../../domain/rollout/firewall-change.ts';
 import { FinalError } from '../runtime/final-error.ts';
 
 export class HostNotFoundError extends FinalError {
@@ -158,5 +159,26 @@ export class PlannedHostError extends FinalError {
 
   constructor(cluster: string, why: string) {
     super(`cluster ${cluster}: ${why}. No other host was taken. To let Slipway choose again: slipway resume cluster ${cluster} --retry`);
+  }
+}
+
+export class FirewallTakenBackError extends FinalError {
+  override readonly name = takenBackError;
+  /** The message without its advice for an operation. */
+  readonly why: string;
+
+  constructor({
+    hosts,
+    lost,
+    isFirst,
+  }: {
+    readonly hosts: readonly string[];
+    readonly lost: readonly string[];
+    readonly isFirst: boolean;
+  }) {
+    const some = (all: readonly string[]): string => `${all.slice(0, 4).join('; ')}${all.length > 4 ? `; and ${all.length - 4} more` : ''}`;
+    const why = `with the new firewall on ${some(hosts)}, this no longer held: ${some(lost)}. Slipway has taken it back, and ${isFirst ? 'no host has a firewall' : 'the hosts have their former rules'}. If the cluster talks from addresses that its hosts do not have, as behind NAT or a load balancer, name them in trustedNetworks or apiNetworks of the ClusterSafeguards`;
+    super(`${why}. To do without, set firewall: false there. If something else was at fault, retry.`);
+    this.why = why;
   }
 }

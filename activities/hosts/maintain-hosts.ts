@@ -5,8 +5,6 @@ import type { HostDeps } from './inventory.ts';
 import { lookAtUsedHosts } from './look-at-used-hosts.ts';
 import { switchOnAgain } from './power.ts';
 import { beingCleaned, endQuarantine, quarantineActor, quarantineFor, setQuarantine, type ForgetNode } from './quarantine.ts';
-import { admitHosts } from './firewall.ts';
-import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
 
 type Deps = HostDeps & {
@@ -15,8 +13,7 @@ type Deps = HostDeps & {
   readonly everyMs?: number;
   /** False while the inventory may be an older copy, in which a host that serves again is still in quarantine. */
   readonly mayClean?: () => Promise<boolean>;
-  /** Lists the clusters whose hosts have a firewall, and whose state is known to be current. */
-  readonly listFirewalled?: () => Promise<readonly ClusterIdentity[]>;
+  readonly keepFirewalls?: () => Promise<void>;
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
 };
 
@@ -32,8 +29,11 @@ export async function maintainHosts(deps: Deps): Promise<void> {
     try {
       const waiting = (await inventory.list()).filter(isWaiting);
       const due = waiting.length > 0 && (await deps.mayClean?.()) === false ? [] : waiting;
-      const admitting = ((await deps.listFirewalled?.()) ?? []).map((cluster) => admitHosts(deps, cluster, signal));
-      await untilAllEnded([...due.map((entry) => tend(deps, entry)), lookAtUsedHosts(deps, signal), ...admitting]);
+      await untilAllEnded([
+        ...due.map((entry) => tend(deps, entry)),
+        lookAtUsedHosts(deps, signal),
+        deps.keepFirewalls?.() ?? Promise.resolve(),
+      ]);
     } catch (error) {
       if (!signal.aborted) warn('the periodic check of hosts failed', { reason: String(error) });
     }

@@ -1,6 +1,7 @@
 import { hash, X509Certificate } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
 import { SAFEGUARD_NAMES, type SafeguardName } from '../../api/safeguards.ts';
+import { parseNetworks } from '../../domain/hosts/firewall.ts';
 import { readNamedValues } from '../../domain/hosts/host-facts.ts';
 import { readSecretsKeys, renderEncryptionConfig, writingKey } from '../../domain/kubeadm/encryption-config.ts';
 import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
@@ -43,6 +44,7 @@ export function readKubeadmHost(stdout: string): ReadHost | undefined {
           ),
         }),
         ...defined({ released: readReleased(all('released')[0], all('file')) }),
+        ...withoutEmpty({ firewall: parseNetworks(Buffer.from(all('firewall')[0] ?? '', 'base64').toString()) }),
       }
     : undefined;
   const kubeletFlags = Object.fromEntries(

@@ -12,6 +12,7 @@ import { admitClusterScript } from '../../domain/hosts/machine-scripts.ts';
 import { adoptedMachines } from '../../domain/recovery/adopt-kubeadm/adopted-machines.ts';
 import type { KubeadmFacts } from '../../domain/recovery/adopt-kubeadm/facts.ts';
 import type { NodeGroup } from '../../domain/recovery/adopt-kubeadm/worker-groups.ts';
+import { keepFirewall } from '../../domain/rollout/firewall-change.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { Addresses } from '../seams/addresses.ts';
@@ -57,8 +58,9 @@ export async function takeOverKubeadm(
 ): Promise<void> {
   const { inventory, runner, addresses, secrets } = deps;
   const { cluster, facts, owners, onProgress } = request;
-  // Gives the workers their part of the manifest's safeguards. The cluster exists, so it gets no others.
-  const desired = settleSafeguards(request.desired, request.desired);
+  // Gives the workers their part of the manifest's safeguards. The cluster exists, so it gets no others. The firewall follows in an
+  // operation of its own.
+  const desired = keepFirewall(settleSafeguards(request.desired, request.desired), request.desired);
   const hosts = new Map<string, Host>();
   for (const { name, seen } of facts.hosts) {
     if (!('failure' in seen) && seen.node !== undefined) hosts.set(seen.node, (await inventory.find(name)).host);

@@ -28,7 +28,7 @@ export function byProvider<Name extends string>(
       install: on(async ({ machines }, ...args) => machines.install?.(...args)),
       setUpDisks: on(async ({ machines }, ...args) => machines.setUpDisks?.(...args) ?? []),
       setUpNtp: on(async ({ machines }, ...args) => machines.setUpNtp?.(...args) ?? []),
-      setFirewall: on(async ({ machines }, ...args) => machines.setFirewall?.(...args)),
+      setFirewall: on(async ({ machines }, ...args) => machines.setFirewall?.(...args) ?? []),
       stage: on(async ({ machines }, ...args) => machines.stage?.(...args)),
       stageRuntime: on(async ({ machines }, ...args) => machines.stageRuntime?.(...args) ?? false),
       switchRuntime: on(async ({ machines }, ...args) => machines.switchRuntime?.(...args)),

@@ -8,6 +8,7 @@ import type { BootedImage } from '../../domain/hosts/system/ostree.ts';
 import type { HostFate } from '../../domain/steps/host-fate.ts';
 import type { FirewallSettings } from '../../domain/hosts/firewall.ts';
 import type { Runtime } from '../../api/runtime.ts';
+import type { WorkloadCluster } from './workload-cluster.ts';
 import type { BootstrapOptions } from './bootstrapper.ts';
 
 export type MachineReference = { readonly machine: string; readonly machineUid: string };
@@ -56,6 +57,10 @@ export type FirewallRequest = ClusterScope & {
   readonly machines: readonly string[];
   /** True if the request includes the hosts of the load balancer. */
   readonly hasLoadBalancer: boolean;
+  /** True if a new Machine's cluster has an API already. */
+  readonly isServing?: true;
+  /** Set if the Machines serve already. The rules are then taken back if they cut one of the cluster's connections. */
+  readonly trial?: { readonly isFirst: boolean; readonly unsteady: readonly string[] };
 };
 
 /** Creates, restarts and removes the containers or hosts on which Machines run. Every call is idempotent. */
@@ -88,9 +93,9 @@ export interface Machines {
   readonly setUpNtp?: (request: ClusterScope & MachineReference & Ntp, signal: AbortSignal) => Promise<readonly string[]>;
   /**
    * Sets the firewall on the hosts of these Machines, or removes it if there are no `settings`. All other hosts of the cluster then admit
-   * them. Undefined for providers whose Machines are not servers.
+   * them. Returns warnings. Undefined for providers whose Machines are not servers.
    */
-  readonly setFirewall?: (request: FirewallRequest, signal: AbortSignal) => Promise<void>;
+  readonly setFirewall?: (request: FirewallRequest, workload: WorkloadCluster, signal: AbortSignal) => Promise<readonly string[]>;
   /**
    * Copies the software of a Kubernetes version to a Machine without activating it, to prepare an upgrade in place. Undefined for providers
    * whose Machines need no such copy.

@@ -149,8 +149,11 @@ const viewCluster = (
   remediation: viewPolicy(remediation),
   rotateKeys,
   runtime,
-  firewall: firewall !== undefined && firewall.isOff !== true,
-  ...defined({ trustedNetworks: firewall?.trustedNetworks, apiNetworks: firewall?.apiNetworks }),
+  ...defined({
+    firewall: firewall && firewall.isOff !== true,
+    trustedNetworks: firewall?.trustedNetworks,
+    apiNetworks: firewall?.apiNetworks,
+  }),
   // Shows the certificates as a secret, because their text would fill the screen.
   oidc: { ...oidc, ...defined({ certificateAuthority: oidc?.certificateAuthority && { ref: oidc.certificateAuthority } }) },
   ...defined({

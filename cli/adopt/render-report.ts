@@ -8,7 +8,7 @@ const soonMs = 30 * 24 * 60 * 60 * 1000;
 
 /** Returns the report about a kubeadm cluster as text for users. */
 export function renderKubeadmReport(report: KubeadmReport, { now, colors }: { readonly now: number; readonly colors: Colors }): string {
-  const { cluster, endpoint, nodes, addons, differences, obstacles } = report;
+  const { cluster, endpoint, nodes, addons, differences, afterwards, obstacles } = report;
   const found =
     nodes.length === 0 ? [] : [`Cluster ${cluster}${endpoint === null ? '' : ` at ${endpoint}`}`, '', renderNodes(nodes, { now, colors })];
   const addonTable = renderColumns(addons, {
@@ -20,6 +20,7 @@ export function renderKubeadmReport(report: KubeadmReport, { now, colors }: { re
     ...found,
     ...(addons.length === 0 ? [] : [addonTable]),
     ...renderList('Differences from a cluster that Slipway creates:', '•', differences),
+    ...renderList('After the take-over:', '•', afterwards),
     ...renderList('It cannot be taken over as it is:', colors.red('✗'), obstacles),
   ].join('\n');
 }

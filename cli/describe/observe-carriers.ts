@@ -1,4 +1,5 @@
 import ipaddr from 'ipaddr.js';
+import { hasFirewall } from '../../api/safeguards.ts';
 import type { HostEntry } from '../../domain/hosts/host.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { condition, type Condition } from '../../domain/state/conditions.ts';
@@ -40,7 +41,7 @@ export async function observeCarriers(
         { desired, allocation },
         claimed.map(({ host }) => host),
       ),
-      ...(desired.firewall === undefined ? recommendFirewall(claimed) : []),
+      ...(hasFirewall(desired.firewall) ? describeBehind(own) : recommendFirewall(claimed)),
     ];
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
@@ -68,6 +69,13 @@ function describeDown(type: string, entries: readonly HostEntry[]): readonly Con
       ? `. If its address has changed: slipway host add ADDRESS --name ${shellWord(name)} --user ${shellWord(user)} --key-file FILE`
       : '';
   return [condition(type, 'False', { reason: 'HostDown', message: `${told.join('; ')}${next}`, since })];
+}
+
+function describeBehind(entries: readonly HostEntry[]): readonly Condition[] {
+  const told = entries.flatMap(({ host: { name, firewallBehind } }) =>
+    firewallBehind === undefined ? [] : `host ${name} does not have the manifest's firewall: ${firewallBehind.reason}`,
+  );
+  return told.length === 0 ? [] : [condition('PortsClosed', 'False', { reason: 'HostBehind', message: told.join('; ') })];
 }
 
 function recommendFirewall(entries: readonly HostEntry[]): readonly Condition[] {

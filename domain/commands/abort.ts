@@ -18,6 +18,7 @@ import { accept, operationFor, refuse, type Decision, type Refusal } from './com
 import { continueOperation, withDecision } from './continue-operation.ts';
 import { goBack } from './go-back.ts';
 import { isFieldOf } from './merge-apply.ts';
+import { isFirewallRefused, keepFirewall } from '../rollout/firewall-change.ts';
 import { checkRotations } from '../rollout/rotate-keys.ts';
 
 /**
@@ -33,7 +34,8 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   if (way.action === 'refuse') return refuseAbort(state, operation, way.reason);
   if (previous === undefined) return refuseAbort(state, operation, 'has no earlier state to restore');
   const ofKeys = includesOwner(scope, ownerOfControlPlane(state.desired)) ? checkRotations(state, previous) : undefined;
-  const { rotateKeys: _asked, ...earlier } = goBack(previous, state.desired);
+  const careful = goBack(previous, state.desired);
+  const { rotateKeys: _asked, ...earlier } = isFirewallRefused(state) ? keepFirewall(careful, previous) : careful;
   // Until the old keys are distrusted, an abort takes their rotation back.
   const { rotateKeys } = ofKeys === undefined ? previous : state.desired;
   const { desired, lowered } = withoutNewerWorkers(withScopeOf(state.desired, { ...earlier, ...defined({ rotateKeys }) }, scope));

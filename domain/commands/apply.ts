@@ -3,6 +3,7 @@ import { knownReleases } from '../../api/kubernetes-releases.mjs';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
+import { keepFirewall } from '../rollout/firewall-change.ts';
 import { newCluster } from '../state/new-cluster.ts';
 import { mapOwners } from '../state/owner.ts';
 import { mayReach } from './check-rollout.ts';
@@ -50,9 +51,12 @@ export function specificationHash(desired: DesiredCluster | undefined): string {
   return canonicalHash(desired && mapOwners(desired, (wanted) => ({ ...wanted, replicas: 0, rollout: { ...wanted.rollout, after: 0 } })));
 }
 
-/** True if the specification has this hash, or no hash is given. */
+/** True if the specification has this hash, or had it before Slipway gave it the firewall, or no hash is given. */
 export function hasSpecification(desired: DesiredCluster | undefined, hash: string | undefined): boolean {
-  return hash === undefined || hash === specificationHash(desired);
+  if (hash === undefined || hash === specificationHash(desired)) return true;
+  return (
+    desired?.firewall !== undefined && Object.keys(desired.firewall).length === 0 && hash === specificationHash(keepFirewall(desired, {}))
+  );
 }
 
 /** Creates the cluster that a manifest describes, changes it, or resumes a stopped operation. */

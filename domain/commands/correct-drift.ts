@@ -1,13 +1,17 @@
+import { compareDesired, describeChange } from '../../api/compare/compare-desired.ts';
+import { automatic } from '../state/operation.ts';
+import { pauseOf } from '../state/pause-cluster.ts';
+import { changeDesired, hasRolloutLeft } from './change-cluster.ts';
 import { planInPlace } from '../plan/plan-in-place.ts';
 import { leftCordoned } from '../progress/cordons.ts';
 import { startAutomatic } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Drift } from '../state/control-plane-health.ts';
 import { forgetDrift } from '../state/forget-health.ts';
-import { operationOfOwner } from '../state/operations-of.ts';
+import { operationOfOwner, plannedOperations } from '../state/operations-of.ts';
 import { ownerOfControlPlane, ownerOf, type Owner, machinesOf, ownersIn } from '../state/owner.ts';
 import type { StepKind } from '../state/step.ts';
-import { publishedBefore } from '../rollout/published.ts';
+import { noFirewall, publishedBefore, recordPublished } from '../rollout/published.ts';
 import { mayRemediate } from '../remediation/decide-remediation.ts';
 import { isWaitingForWindow } from '../state/windows.ts';
 import { hasRank } from '../state/operation-kinds.ts';
@@ -18,7 +22,27 @@ import { touchesOwner } from '../state/scope.ts';
 /** Starts an operation that restores settings which were removed or changed outside of Slipway. */
 export function correctDrift(state: ClusterState, now: number): ClusterState {
   if (!mayRemediate(state) || state.health?.quorumLost !== undefined) return state;
-  return uncordonPatched(applyMissingSettings(restoreSettings(finishAdoption(state, now), now), now), now);
+  const corrections = [finishAdoption, restoreSettings, applyMissingSettings, uncordonPatched, bringFirewall];
+  return corrections.reduce((before, correct) => correct(before, now), state);
+}
+
+/** Gives an older or adopted cluster on hosts the firewall, once nothing else is left to do. After an abort, only an apply tries again. */
+function bringFirewall(state: ClusterState, now: number): ClusterState {
+  const { desired, health } = state;
+  const isUndecided =
+    desired.controlPlane.infrastructure.ssh !== undefined && (desired.firewall ?? publishedBefore(state).firewall) === undefined;
+  if (!isUndecided || health?.apiSilentSince !== undefined || plannedOperations(state).length > 0 || hasRolloutLeft(state)) return state;
+  if (pauseOf(state, ownerOfControlPlane(desired)) !== undefined) return state;
+  const walled = { ...desired, firewall: {} };
+  const reason = 'a cluster on hosts gets the firewall, unless its ClusterSafeguards say firewall: false';
+  const start = {
+    actor: automatic,
+    onFailure: 'block',
+    reason,
+    changes: compareDesired(desired, walled).map(describeChange),
+    now,
+  } as const;
+  return recordPublished('firewall')(changeDesired(state, { verb: 'apply', desired: walled }, start), { brings: noFirewall });
 }
 
 /**

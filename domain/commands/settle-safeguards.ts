@@ -15,11 +15,11 @@ const ofWorkers: readonly SafeguardName[] = ['kubeletServingCertificates', 'priv
 
 /**
  * Fills in the safeguards that a manifest leaves out: a new cluster gets all, and an existing one keeps what it has. A new default
- * therefore never replaces a Machine.
+ * therefore never replaces a Machine. The firewall needs no new Machine, so it is exactly as the manifest says, and on by default.
  * @param current specification of the cluster; undefined if it does not exist yet
  */
 export function settleSafeguards(
-  { firewall: asked, runtime: named, podEncryption: ofPods, ...manifest }: DesiredCluster,
+  { firewall = {}, runtime: named, podEncryption: ofPods, ...manifest }: DesiredCluster,
   current?: DesiredCluster,
 ): DesiredCluster {
   const { safeguards: chosen = {}, secretsKey: chosenKey, ...controlPlane } = manifest.controlPlane;
@@ -30,14 +30,13 @@ export function settleSafeguards(
   const on = SAFEGUARD_NAMES.filter((name) => chosen[name] ?? usual(name));
   const rotateKeys = { ...current?.rotateKeys, ...manifest.rotateKeys };
   const secretsKey = chosenKey ?? (on.includes('secretsEncryption') ? (current?.controlPlane.secretsKey ?? 1) : undefined);
-  const firewall = asked ?? (current === undefined ? {} : current.firewall);
   const podEncryption = ofPods ?? (current === undefined ? 'auto' : current.podEncryption);
   const canEncrypt = controlPlane.infrastructure.ssh !== undefined && manifest.networkAddon === undefined;
   const releases = Object.entries({ ...current?.runtime, ...named }).filter(([, release]) => release !== 'default');
   const settled = {
     ...manifest,
     ...(releases.length > 0 && controlPlane.infrastructure.ssh !== undefined && { runtime: Object.fromEntries(releases) }),
-    ...(firewall !== undefined && firewall.isOff !== true && controlPlane.infrastructure.ssh !== undefined && { firewall }),
+    ...(controlPlane.infrastructure.ssh !== undefined && { firewall }),
     ...(podEncryption !== undefined && canEncrypt && { podEncryption }),
     ...withoutEmpty({ rotateKeys }),
     controlPlane: { ...controlPlane, ...switchedOn(on), ...withoutEmpty({ secretsKey }) },

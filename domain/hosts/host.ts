@@ -50,6 +50,8 @@ export type Host = {
   readonly quarantined?: HostQuarantine;
   /** Set if the host is in use and does not work. `isUnknown`: only its jump host fails, so the host itself may be well. */
   readonly outage?: HostNote & { readonly isUnknown?: true };
+  /** Set if a change of its cluster's firewall has left the host out. Without `retryAt` (epoch milliseconds), only the next change tries again. */
+  readonly firewallBehind?: { readonly reason: string; readonly retryAt?: number };
   /** Set if the pool's provisioner has made the host. */
   readonly ordered?: OrderedHost;
 };

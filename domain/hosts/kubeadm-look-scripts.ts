@@ -1,3 +1,4 @@
+import { firewallFolder } from './firewall-scripts.ts';
 import { issuedCertificates, issuedKubeconfigs } from '../kubeadm/certificate-scripts.ts';
 import { encryptionConfigPath } from '../kubeadm/paths.ts';
 import { hostFolder, releasedPath } from './machine-scripts.ts';
@@ -49,6 +50,7 @@ if [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
   grep -sH virtual_router_id ${addressFolder}/*.conf | sed -E 's|.*/(.*)[.]conf: *virtual_router_id|virtual-address=\\1|'
   if [ -e ${releasedPath} ]; then
     say released "$(cat ${releasedPath})"
+    say firewall "$(base64 -w 0 ${firewallFolder}/rules.nft 2>/dev/null)"
     for file in ${encryptionConfigPath} /etc/kubernetes/slipway/*; do [ ! -f "$file" ] || say file "$file $(base64 -w 0 "$file")"; done
   fi
 fi

@@ -16,7 +16,7 @@ import { bootstraps } from '../steps/step-kinds.ts';
 import { bootstrapNext, planControlPlaneLane, waitFor } from './control-plane-lane.ts';
 import { mustLookFirst, viewControlPlane } from './plan-facts.ts';
 import type { PlanFacts } from '../holds/facts.ts';
-import { planInPlace, planLogin } from './plan-in-place.ts';
+import { firewallFirst, planInPlace, planLogin } from './plan-in-place.ts';
 import { startAll } from './step-plan.ts';
 import { planWorkerLanes } from './worker-lanes.ts';
 import { addonsHash } from '../rollout/published.ts';
@@ -61,7 +61,8 @@ const life: readonly Part[] = [
 export function planLife(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
   const withheld = withheldMachines(state, operation, { isBlind: facts === undefined });
   const isWanted = ({ kind, machine = '' }: WantedStep): boolean => kind === 'RemoveMachine' || !withheld.has(machine);
-  return endpointFirst(state, planLanes(state, operation, facts)).map((lane) => ({ ...lane, start: lane.start.filter(isWanted) }));
+  const lanes = firewallFirst(state, endpointFirst(state, planLanes(state, operation, facts)));
+  return lanes.map((lane) => ({ ...lane, start: lane.start.filter(isWanted) }));
 }
 
 /** Returns what each part of the cluster's life would start now, before the table of holds is asked. */

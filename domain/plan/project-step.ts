@@ -16,7 +16,7 @@ export function projectStep(state: ClusterState, planned: PlannedStep): Omit<Pro
   const voters = state.machines.filter((each) => isVoter(state, each)).length;
   return {
     kind: planned.kind,
-    ...defined({ release: planned.release }),
+    ...defined({ release: planned.release, isFirstFirewall: planned.isFirstFirewall }),
     reasons: [...planned.reasons, ...whyNotInPlace(state, planned, machine)],
     ...(machine === undefined ? {} : { machine: machine.name, owner: machine.owner, role: machine.role, ...templates(planned, machine) }),
     ...(planned.kind === 'ProvisionMachine' && machine?.infrastructure.ssh && defined({ failureDomain: machine.failureDomain })),
@@ -64,6 +64,7 @@ export type ProjectedStep = {
   readonly machine?: string;
   /** The Helm release that the step installs or uninstalls, as "namespace/name". */
   readonly release?: string;
+  readonly isFirstFirewall?: true;
   /** Name of the KubeadmControlPlane or MachineDeployment; `role` tells which. */
   readonly owner?: string;
   readonly role?: MachineRole;

@@ -34,9 +34,9 @@ export function atVersions(desired: DesiredCluster, version: string): DesiredClu
 
 /** Returns the specification of a cluster that is recovered under its own name. It keeps its endpoint, runtime, rotated keys and protection. */
 export function restoredSpecification(current: DesiredCluster, backup: Restorable): DesiredCluster {
-  const { endpoint, runtime } = current;
+  const { endpoint, runtime, firewall } = current;
   const { endpoint: _former, ...rest } = atVersions(goBack(keepSchedule(backup.desired, current), current), backup.kubernetesVersion);
-  const desired = { ...rest, ...defined({ endpoint, runtime }) };
+  const desired = { ...rest, ...defined({ endpoint, runtime, firewall }) };
   return isReachedAtMachine(desired) ? { ...desired, controlPlane: { ...desired.controlPlane, replicas: 1 } } : desired;
 }
 

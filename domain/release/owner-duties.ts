@@ -7,6 +7,7 @@ import { authenticationConfigPath, encryptionConfigPath } from '../kubeadm/paths
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasGeneratedName } from '../state/machine.ts';
 import { addressFolder, addressUnit } from '../kubeadm/virtual-address.ts';
+import { hasFirewall } from '../../api/safeguards.ts';
 import { firewallFolder, firewallUnit } from '../hosts/firewall-scripts.ts';
 
 /** A task that Slipway no longer does for a released cluster. Scripts may rely on `topic`. */
@@ -74,7 +75,7 @@ function ofHosts({ desired, machines, hosts, pools, patchSchedule, breakfix = []
       'Keep flannel up to date. It installs no CNI configuration: before a host joins, copy /usr/lib/slipway/pod-network and /etc/systemd/system/slipway-pod-network.* to it from a Node, and run "systemctl enable --now slipway-pod-network.path".',
     egress: desired.egress !== undefined && 'Give new hosts the proxy and registry settings of the ClusterEgress.',
     firewall:
-      desired.firewall !== undefined &&
+      hasFirewall(desired.firewall) &&
       `Before a host joins, add its address to ${firewallFolder}/machines on each other host, and reload the unit ${firewallUnit}.`,
     brokenMachines: broken.length > 0 && `Repair or reset what is out of service: ${broken.join(', ')}.`,
     sshKeys:

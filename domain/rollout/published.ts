@@ -7,6 +7,7 @@ import { type MachineTemplate, templateHash } from './machine-template.ts';
 import type { Published } from '../state/published-hashes.ts';
 import { remember } from '../state/once.ts';
 import type { Machine } from '../state/machine.ts';
+import { hasFirewall } from '../../api/safeguards.ts';
 import { defined } from '../../api/defined.ts';
 
 /** Returns the hashes of the kubeadm configuration and add-ons that the cluster needs for control-plane Machines of the given version. */
@@ -34,7 +35,7 @@ const publishedOf = remember(
       nodes: canonicalHash(owners.toSorted((a, b) => (a.name < b.name ? -1 : 1))),
       detector: remediation?.problemDetector === undefined ? noDetector : canonicalHash(remediation.problemDetector),
       ...(egress === undefined ? {} : { egress: canonicalHash(egress) }),
-      ...(firewall === undefined ? {} : { firewall: canonicalHash(firewall) }),
+      ...(hasFirewall(firewall) && { firewall: canonicalHash(firewall) }),
       ...(oidc === undefined ? {} : { login: loginHash(oidc) }),
       ...(secretsKey === undefined ? {} : { secretsKey: String(secretsKey) }),
     };
@@ -87,11 +88,6 @@ export function recordChanging(state: ClusterState): ClusterState {
     ...state,
     published: { ...published, ...(isLoginOutdated(state) && { login: 'changing' }), ...(isOtherEgress && { egress: 'changing' }) },
   };
-}
-
-/** Does for the firewall what `recordChanging` does. */
-export function recordChangingFirewall(state: ClusterState): ClusterState {
-  return recordPublished('firewall')(state, { brings: 'changing' });
 }
 
 /**

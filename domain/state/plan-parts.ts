@@ -40,6 +40,8 @@ export type PlannedStep = {
   readonly brings?: string;
   /** True if an InstallAddons step leaves out the ClusterResourceSets that follow the Helm releases. */
   readonly beforeCharts?: true;
+  /** True if a ConfigureFirewall step walls hosts that have been open. Later changes of the rules need no maintenance window. */
+  readonly isFirstFirewall?: true;
   /** Target of an UpgradeMachine or ConfigureMachine step. Undefined for other steps. */
   readonly upgrade?: MachineUpgrade;
   /** Data on the Machine that a RemoveMachine step removes. Undefined: none. */

@@ -1,4 +1,5 @@
-import { recordChanging, recordPublished, recordChangingFirewall } from '../rollout/published.ts';
+import { recordChanging, recordPublished } from '../rollout/published.ts';
+import { listUnsteady, recordFirewallDone, recordFirewallStarted } from '../rollout/firewall-change.ts';
 import { defineStep, noInput } from './define-step.ts';
 import { nextRotation, phaseId, recordPhaseStarted, recordPhaseDone } from '../rollout/rotate-keys.ts';
 import { isStaying } from '../state/machine.ts';
@@ -90,8 +91,8 @@ export const configureFirewallStep = defineStep({
   inPlan: 'listed',
   takes: { minutes: 1 },
   sees: 'all Machines',
-  input: noInput,
-  record: { started: recordChangingFirewall, done: recordPublished('firewall') },
+  input: (state, { isFirstFirewall }) => ({ trial: { isFirst: isFirstFirewall === true, unsteady: listUnsteady(state) } }),
+  record: { started: recordFirewallStarted, done: recordFirewallDone },
   isObsolete: () => false,
 });
 

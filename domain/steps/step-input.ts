@@ -4,11 +4,12 @@ import { type ClusterState, isInitialized } from '../state/cluster-state.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import { excludedPhases } from '../state/machine-annotations.ts';
 import type { Machine } from '../state/machine.ts';
-import type { PlannedStep } from '../state/plan-parts.ts';
+import { type PlannedStep, runningSteps } from '../state/plan-parts.ts';
 import { servingHost } from '../state/serving-host.ts';
 import type { Step, StepKind } from '../state/step.ts';
 import { machineOfStep } from './machine-inputs.ts';
 import { type InputOf, draining, stepKinds, workOf } from './step-kinds.ts';
+import { keepFirewall, lacksFirewall } from '../rollout/firewall-change.ts';
 import { desiredFor } from '../rollout/published.ts';
 
 /** What the workflow of every step gets. */
@@ -48,6 +49,9 @@ export function stepInput<Kind extends StepKind>(
   const { identity, allocation } = state;
   const added = workOf(kind).adds === undefined ? undefined : machineOfStep(state, planned);
   const desired = added === undefined || state.recovery !== undefined || !isInitialized(state) ? state.desired : desiredFor(state, added);
+  // A new Machine gets no rules that have yet to begin their trial. The trial then includes it.
+  const isWalledLater =
+    added !== undefined && lacksFirewall(state) && !runningSteps(state).some((step) => step.kind === 'ConfigureFirewall');
   const machines = machinesFor(state.machines, planned);
   const context: StepContext & { readonly kind: Kind } = {
     kind,
@@ -55,7 +59,7 @@ export function stepInput<Kind extends StepKind>(
     generation,
     identity,
     host: servingHost(state),
-    desired,
+    desired: isWalledLater ? keepFirewall(desired, {}) : desired,
     allocation,
     machines,
     again,

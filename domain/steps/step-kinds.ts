@@ -123,8 +123,8 @@ export const hostUpdates = allStepKinds.filter((kind) => stepKinds[kind].onMachi
 export const draining = allStepKinds.filter((kind) => workOf(kind).outOfService === 'drained');
 
 /** True if the step needs a maintenance window of its own. Steps on one Machine share that of their rollout or patch. */
-export function disturbsCluster({ kind }: Pick<Step, 'kind'>): boolean {
-  return stepKinds[kind].disturbs !== 'nothing' && stepKinds[kind].onMachine === 'nothing';
+export function disturbsCluster({ kind, isFirstFirewall }: Pick<PlannedStep, 'kind' | 'isFirstFirewall'>): boolean {
+  return isFirstFirewall ?? (stepKinds[kind].disturbs !== 'nothing' && stepKinds[kind].onMachine === 'nothing');
 }
 
 export function destroys({ kind }: Pick<Step, 'kind'>, what: StepDefinition['destroys']): boolean {

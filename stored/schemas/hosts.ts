@@ -134,6 +134,7 @@ export const host = objectOf<Host>()({
   findings: z.array(hostFinding).exactOptional(),
   cordoned: hostNote.exactOptional(),
   quarantined: hostQuarantine.exactOptional(),
+  firewallBehind: z.strictObject({ reason: z.string(), retryAt: z.number().exactOptional() }).exactOptional(),
   outage: z.strictObject({ at: z.number(), actor: z.string(), reason: z.string(), isUnknown: flag }).exactOptional(),
   ordered: orderedHost.exactOptional(),
 });

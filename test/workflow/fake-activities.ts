@@ -192,7 +192,7 @@ function hostActivities(act: Act): FakedHostActivities {
     rewriteSecrets: async () => undefined,
     configureDetector: async () => ({ left: [] }),
     configureEgress: async () => undefined,
-    setFirewall: async () => undefined,
+    setFirewall: async () => [],
     advanceKeys: async () => undefined,
     lacksKeys: async () => true,
     giveKeys: async () => undefined,

@@ -27,6 +27,7 @@ import { factsRequest } from '../contracts/facts-request.ts';
 import type { PlanInput } from '../contracts/request-contracts.ts';
 import { warnOfContinuedCancels } from '../../domain/rollout/continued-cancels.ts';
 import { withReleases } from './preview-releases.ts';
+import { warnOfFirewall } from '../../domain/rollout/firewall-change.ts';
 import { warnOfMove } from '../../domain/rollout/endpoint-move.ts';
 import type { createRiskActivities } from '../../activities/entry/risk-activities.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
@@ -68,6 +69,7 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
     ...(plan.warnings ?? []),
     ...rules.warnings,
     ...(state !== undefined && decision.action === 'accept' ? warnOfChange(state, decision.state) : []),
+    ...(decision.action === 'accept' && decision.answer.result === 'started' ? warnOfFirewall(state?.desired, decision.state) : []),
     ...(state?.health?.expiring?.certificates ?? []).map(describeEnd),
     ...(unsupported === undefined ? [] : [unsupported]),
     ...(desired === undefined ? [] : warnOfLimits(desired)),

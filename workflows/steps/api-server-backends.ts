@@ -26,7 +26,7 @@ export function infrastructureOf(input: StepContext) {
   return {
     ...backends(input, hasJoined),
     apiServerPort: network.apiServerPort,
-    ...defined({ pki, egress, firewall: firewallOf(input.desired) }),
+    ...defined({ pki, egress, firewall: firewallOf(input.desired, input.allocation) }),
   };
 }
 

@@ -57,6 +57,7 @@ export function adoptedMachines({
       ...machine,
       ...defined({ template: (machine.role === 'control-plane' ? controlPlane : workers.get(machine.owner))?.hash }),
     })),
-    published: wantedPublished(desired, controlPlane),
+    // The firewall of a released cluster is set again, because its owner may have added hosts since.
+    published: { ...wantedPublished(desired, controlPlane), ...(desired.firewall && { firewall: 'changing' }) },
   };
 }

@@ -1,3 +1,4 @@
+import type { Firewall } from '../../../api/safeguards.ts';
 import type { SafeguardName } from '../../../api/safeguards.ts';
 import type { Taint } from '../../../api/taint.ts';
 import type { HostClaim } from '../../hosts/host.ts';
@@ -53,6 +54,8 @@ export type Flags = Readonly<Record<string, string>>;
 export type SeenControlPlane = {
   /** The virtualRouterID of each address that Slipway's keepalived holds there, as after a release. */
   readonly routerIDs?: Readonly<Record<string, number>>;
+  /** The networks of Slipway's firewall, which stays after a release. */
+  readonly firewall?: Firewall;
   /** True if an etcd member runs on the same host. */
   readonly hasEtcd: boolean;
   readonly certificates: readonly {

@@ -16,6 +16,8 @@ export type KubeadmReport = {
   /** Why the cluster cannot be adopted. Empty: it can. */
   readonly obstacles: readonly Obstacle[];
   readonly differences: readonly Difference[];
+  /** What Slipway does by itself after the take-over. */
+  readonly afterwards: readonly Difference[];
   /** Manifest that describes the cluster. null: it cannot be described. */
   readonly manifest: string | null;
 };
@@ -50,6 +52,7 @@ export function reportAdoption(
     addons: (cluster?.workloads ?? []).flatMap(recognize),
     obstacles: adoption.reasons,
     differences: adoption.differences,
+    afterwards: adoption.action === 'adopt' ? [firewall] : [],
     manifest: adoption.described?.manifest ?? null,
   };
 }
@@ -95,3 +98,8 @@ function recognize({ kind, namespace, name, images }: Workload): readonly Report
   if (kind === 'Deployment' && name === 'coredns') return [{ purpose: 'DNS', name: 'CoreDNS', images }];
   return kind === 'DaemonSet' && name === 'kube-proxy' ? [{ purpose: 'proxy', name: 'kube-proxy', images }] : [];
 }
+
+const firewall: Difference = {
+  message: 'its hosts get the firewall: VXLAN, etcd and the kubelet then answer only its Nodes and Pods',
+  next: 'Slipway takes it back if the cluster stops serving. In a ClusterSafeguards, trustedNetworks admits others, and firewall: false declines it.',
+};

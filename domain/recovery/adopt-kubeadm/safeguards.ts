@@ -41,6 +41,7 @@ export function recognizeSafeguards(configuration: Fields, hosts: readonly Kubea
   return {
     safeguards: {
       ...Object.fromEntries(names.map((name) => [name, true])),
+      ...examined(hosts).find(({ controlPlane }) => controlPlane?.firewall)?.controlPlane?.firewall,
       ...(names.includes('secretsEncryption') && { secretsKey: first.secretsKey % KEYS_PER_SEED }),
       ...(seedOf(first.secretsKey) > 0 && { rotateKeys: { secrets: seedOf(first.secretsKey) } }),
     },

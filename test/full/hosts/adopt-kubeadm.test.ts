@@ -1,25 +1,29 @@
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
-import { versions } from '../../../api/versions.mjs';
+import { runningRecord } from '../../../client/local/process-record.ts';
+import { firewallFolder, trialPath } from '../../../domain/hosts/firewall-scripts.ts';
+import { probeImage, versions } from '../../../api/versions.mjs';
 import { createHostAccess, type HostAccess } from '../../../workers/hosts.ts';
 import { probeApi } from '../../e2e/harness/api-probe.ts';
 import { collectSources } from '../../e2e/harness/collect-sources.ts';
-import { docker } from '../../e2e/harness/docker.ts';
+import { docker, readInside } from '../../e2e/harness/docker.ts';
 import { clusterKeyMaterial } from '../../e2e/harness/key-material.ts';
 import { kubectlFor } from '../../e2e/harness/kubectl.ts';
+import { killProcess } from '../../e2e/harness/local-processes.ts';
 import { search } from '../../e2e/harness/secret-search.ts';
 import { openInstallationStore } from '../../e2e/harness/store.ts';
-import { until } from '../../e2e/harness/until.ts';
+import { until, untilTrue } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { getCluster, getMachines } from '../../e2e/harness/views.ts';
 import { shortenCertificates, untilScheduled, servedDays } from '../short-certificates.ts';
 import { lendHosts } from './lend-hosts.ts';
 import { startOwnersEndpoint, type OwnersEndpoint } from './owners-endpoint.ts';
 import { configPath, makePlainCluster, type PlainCluster } from './plain-kubeadm.ts';
+import { findCutOffPods } from './pod-traffic.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
 
 /** Three hosts: one for the control plane, one for a worker, and one that stays free. */
@@ -96,24 +100,144 @@ test('inspecting a kubeadm cluster through one of its two hosts changes nothing,
   expect((await access.inventory.list()).filter(({ claim }) => claim !== undefined)).toEqual([]);
 });
 
-test('adopting a kubeadm cluster changes nothing on it, and its API answers without interruption', async () => {
+const on = (index: number, script: string): Promise<string> => readInside(lent.hosts[index]?.name ?? '', `{ ${script}\n} 2>&1 || true`);
+const addressOf = (index: number): string => lent.hosts[index]?.address ?? '';
+const spareAddress = (last: number): string => addressOf(0).replace(/\d+$/, String(last));
+const hasTable = async (index: number): Promise<boolean> => (await on(index, 'nft list tables')).includes('inet slipway');
+const untilOperation = (phase: string) =>
+  until(`the operation of the firewall to be ${phase}`, async () => {
+    const { operation } = await getCluster(installed(), cluster);
+    return operation?.verb === 'apply' && operation.phase === phase ? operation : undefined;
+  });
+/** True if the third host, which is no part of the cluster, reaches the kubelet of another. */
+const strangerReaches = async (index: number): Promise<boolean> =>
+  (await on(2, `timeout 2 bash -c 'exec 3<>/dev/tcp/${addressOf(index)}/10250' && echo yes`)).endsWith('yes');
+const patient = { timeout: 180_000, interval: 2000 };
+
+async function applySafeguards(spec: object): Promise<string> {
+  const safeguards = { apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterSafeguards', metadata: { name: cluster } };
+  const stdin = `${await readFile(manifest, 'utf8')}---\n${JSON.stringify({ ...safeguards, spec: { clusterName: cluster, ...spec } })}`;
+  const { code, stderr } = await installed().run(['apply', '--yes', '-f', '-'], { stdin });
+  expect(code, stderr).toBe(0);
+  return stderr;
+}
+
+test('adopting a kubeadm cluster restarts nothing, and a firewall that cuts its Pods off is taken back, even without a worker', async () => {
   const installation = installed();
+  // The worker sends its Pods' traffic from an address that no host has, as behind NAT.
+  await on(1, `nft 'table ip behind { chain out { type nat hook postrouting priority 0; udp dport 8472 snat to ${spareAddress(99)}; }; }'`);
   const before = await takeFingerprint();
   const probe = probeApi((...args) => plain.kubectl(args.join(' ')));
-  const taken = await installation.run(['adopt', 'kubeadm', '--host', names[0] ?? '', '--name', cluster, '--take-over']);
+  const taking = installation.run(['adopt', 'kubeadm', '--host', names[0] ?? '', '--name', cluster, '--take-over']);
+  await untilTrue('the trial on the control plane', () => hasTable(0));
+  const taken = await taking;
   expect([taken.code, taken.stderr]).toEqual([0, expect.stringContaining('is now managed by Slipway; its 2 Machines')]);
-  await until('the end of the adoption', async () =>
-    (await getCluster(installation, cluster)).operation?.phase === 'Succeeded' ? true : undefined,
-  );
+  expect(taken.stdout).toContain('its hosts get the firewall');
+  const { evidence } = await untilOperation('Blocked');
+  expect(evidence?.message).toMatch(/can reach Pods on .* taken it back, and no host has a firewall.*trustedNetworks/);
+  expect([await hasTable(0), await hasTable(1), await on(0, `ls ${firewallFolder}`)]).toEqual([
+    false,
+    false,
+    expect.stringContaining('No such'),
+  ]);
+
+  await installation.succeed(['resume', `cluster/${cluster}`, '--retry', '--detach']);
+  await untilTrue('the second trial on the control plane', () => hasTable(0));
+  const worker = runningRecord(installation.home, 'worker');
+  if (worker !== undefined) await killProcess(worker);
+  for (const index of [0, 1]) {
+    expect(await hasTable(index)).toBe(true);
+    await on(index, `sleep 5; touch --no-create --date='-5 minutes' ${trialPath}`);
+    await expect.poll(() => hasTable(index), { timeout: 30_000 }).toBe(false);
+  }
+  await installation.up();
+  await untilOperation('Blocked');
+  expect([await hasTable(0), await hasTable(1), await strangerReaches(0)]).toEqual([false, false, true]);
+
   await probe.stop();
   expect(probe.answers()).toBeGreaterThan(0);
   expect(await takeFingerprint()).toBe(before);
   const machines = await getMachines(installation, cluster);
   expect(machines.map(({ name, phase }) => [name, phase])).toEqual(names.map((name) => [name, 'Running']));
-  const applied = await installation.run(['apply', '--yes', '-f', manifest]);
-  expect([applied.code, applied.stderr]).toEqual([0, expect.stringContaining('unchanged')]);
   const again = await installation.run(['adopt', 'kubeadm', '--host', names[0] ?? '', '--name', cluster, '--take-over']);
   expect([again.code, again.stderr]).toEqual([12, expect.stringContaining('under management')]);
+});
+
+test("the firewall cuts no connection, also from a host's second address, and locks a stranger out", async () => {
+  await on(1, `ip address add ${spareAddress(99)}/32 dev eth0`);
+  const overrides = JSON.stringify({ spec: { nodeName: names[0], tolerations: [{ operator: 'Exists' }] } });
+  await plain.kubectl(`run target --image=${probeImage} --overrides='${overrides}'`);
+  await plain.kubectl('wait pod/target --for=condition=Ready --timeout=3m');
+  const pod = await plain.kubectl('get pod target -o jsonpath={.status.podIP}');
+  const connect = (to: string) => `if timeout 3 bash -c 'exec 3<>/dev/tcp/${to}'; then echo reached; else echo cut ${to}; fi`;
+  const probing = (targets: readonly string[]) =>
+    `for _ in $(seq 2000); do [ ! -e /run/enough ] || break; ${targets.map(connect).join('; ')}; sleep 0.1; done | sort -u`;
+  const probes = Promise.all([
+    on(0, probing([`${addressOf(1)}/10250`])),
+    on(1, probing([`${pod}/8080`, ...[2380, 6443, 10_250].map((port) => `${addressOf(0)}/${port}`)])),
+  ]);
+  await installed().succeed(['apply', '--yes', '-f', manifest]);
+  await Promise.all([0, 1].map((index) => on(index, 'touch /run/enough')));
+  expect(await probes).toEqual(['reached', 'reached']);
+  expect([await strangerReaches(0), await strangerReaches(1)]).toEqual([false, false]);
+  await plain.kubectl('delete pod target --now');
+  expect(await findCutOffPods(await kubectlFor(installed(), cluster))).toEqual([]);
+  const applied = await installed().run(['apply', '--yes', '-f', manifest]);
+  expect([applied.code, applied.stderr]).toEqual([0, expect.stringContaining('unchanged')]);
+});
+
+test("the firewall admits a Node that is no Machine and Calico's pools, for as long as they exist", async () => {
+  const version = {
+    name: 'v1',
+    served: true,
+    storage: true,
+    schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+  };
+  const spec = { group: 'crd.projectcalico.org', scope: 'Cluster', names: { kind: 'IPPool', plural: 'ippools' }, versions: [version] };
+  const create = (object: object) => plain.kubectl(`create -f - <<'END'\n${JSON.stringify(object)}\nEND`);
+  await create({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: `ippools.${spec.group}` },
+    spec,
+  });
+  await plain.kubectl(`wait crd/ippools.${spec.group} --for=condition=Established`);
+  for (const [name, cidr] of Object.entries({
+    pods: '10.99.0.0/16',
+    part: '10.99.1.0/24',
+    six: 'fd00:99::/64',
+    'no-nat': `${spareAddress(0)}/24`,
+  })) {
+    await create({ apiVersion: `${spec.group}/v1`, kind: 'IPPool', metadata: { name }, spec: { cidr } });
+  }
+  await create({
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: 'by-hand' },
+    status: { addresses: [{ type: 'InternalIP', address: addressOf(2) }] },
+  });
+  await expect.poll(() => strangerReaches(0), patient).toBe(true);
+  expect(await on(0, 'nft list table inet slipway')).toMatch(/10\.99\.0\.0\/16[^]*fd00:99::\/64/);
+  await plain.kubectl('delete node by-hand');
+  await expect.poll(() => strangerReaches(0), patient).toBe(false);
+});
+
+test('a network that leaves the manifest loses its access, also on a host that lacked nft or was off then', async () => {
+  await on(1, 'mv /usr/sbin/nft /root');
+  expect(await applySafeguards({ trustedNetworks: [`${addressOf(2)}/32`] })).toContain('lacks nft');
+  expect([await strangerReaches(0), await strangerReaches(1)]).toEqual([true, false]);
+  expect(await installed().succeed(['describe', 'cluster', cluster])).toContain("does not have the manifest's firewall");
+  await on(1, 'mv /root/nft /usr/sbin');
+  await expect.poll(() => strangerReaches(1), patient).toBe(true);
+  await expect.poll(() => installed().succeed(['describe', 'cluster', cluster]), patient).not.toContain("manifest's firewall");
+
+  const worker = docker.getContainer(names[1] ?? '');
+  await worker.pause();
+  await installed()
+    .succeed(['apply', '--yes', '-f', manifest])
+    .finally(() => worker.unpause());
+  expect(await strangerReaches(0)).toBe(false);
+  await expect.poll(() => strangerReaches(1), patient).toBe(false);
 });
 
 test("the adopted cluster's keys are only in the store, encrypted", async () => {

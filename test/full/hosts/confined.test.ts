@@ -138,12 +138,7 @@ test.for([
 
 test('the manifest limits the API, trusts a network and switches the firewall off and on, all in place', async () => {
   const seen: string[] = [];
-  for (const spec of [
-    { apiNetworks: [] },
-    { trustedNetworks: [`${addressOf(2)}/32`, 'fd00:5::/64'] },
-    { firewall: false },
-    { firewall: true },
-  ]) {
+  for (const spec of [{ apiNetworks: [] }, { trustedNetworks: [`${addressOf(2)}/32`, 'fd00:5::/64'] }, { firewall: false }, {}]) {
     await installed().succeed(await write(spec));
     seen.push(await openPorts(2));
     expect(await kubectl('get', 'nodes', '-o', 'name')).toBe(`node/${controlPlane}\nnode/${worker}\n`);

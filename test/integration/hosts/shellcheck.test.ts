@@ -40,7 +40,8 @@ import * as ostree from '../../../domain/hosts/system/ostree.ts';
 import { certifyScript, moveKubeconfigsScript, tryEndpointScript } from '../../../domain/kubeadm/endpoint-scripts.ts';
 import { holdAddressScript, lookForAddressScript } from '../../../domain/hosts/address-scripts.ts';
 import { settingsScript } from '../../../domain/kubeadm/settings-script.ts';
-import { admitHostsScript, setFirewallScript } from '../../../domain/hosts/firewall-scripts.ts';
+import { admitHostsScript, setFirewallScript, tryFirewallScript } from '../../../domain/hosts/firewall-scripts.ts';
+import { probeConnectionsScript } from '../../../domain/hosts/firewall-probes.ts';
 import { keyScript } from '../../../domain/kubeadm/key-scripts.ts';
 import { KEY_NAMES } from '../../../api/rotate-keys.ts';
 import {
@@ -58,6 +59,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
 const repository = { uri: 'http://packages.example/debian', signingKey: 'first\n\nlast' };
 const image = { url: 'http://images.example/repo', commit: 'a'.repeat(64), timeoutMs: 60_000 };
+const admission = { known: [address], hosts: new Map([['web-1', [address]]]), api: undefined };
 const site = { host: createHost('web-1'), address, opened: [tcp(6443), udp(8472)], used: [tcp(10_250)] };
 const [cluster, controlPlane] = [desired(), machine('cp-1')];
 
@@ -123,8 +125,10 @@ const rendered = {
   renewalScript: renewalScript({ part: 'kubernetes', desired: cluster, machine: controlPlane }),
   reuseScript: reuseScript({ step: 1, version: 'v1.34.4', isNewNode: false }),
   setUpDisksScript: setUpDisksScript({ partitions: [], filesystems: [], mounts: [['LABEL=data', '/data']] }),
-  setFirewallScript: setFirewallScript('table inet slipway', [address]),
-  admitHostsScript: admitHostsScript([address]),
+  setFirewallScript: setFirewallScript('table inet slipway', admission),
+  tryFirewallScript: tryFirewallScript('table inet slipway', admission),
+  probeConnectionsScript: probeConnectionsScript([{ says: '', from: 'pods', addresses: [address], port: 9 }]),
+  admitHostsScript: admitHostsScript(admission),
   lendKeyScript: lendKeyScript({ user, publicKey: 'ssh-ed25519 AAAA' }),
   beginStagingScript: beginStagingScript(id),
   receiveRuntimeScript: receiveRuntimeScript('runc', 'named'),

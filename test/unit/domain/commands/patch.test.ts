@@ -29,7 +29,7 @@ const minute = 60_000;
 function onHosts(controlPlanes = 3): ClusterState {
   const state = wholeCluster(controlPlanes);
   const endpoint = { host: '192.0.2.100', port: 6443 };
-  const desired = withControlPlane({ infrastructure: { extraMounts: [], ssh: {} } })({ ...state.desired, endpoint });
+  const desired = withControlPlane({ infrastructure: { extraMounts: [], ssh: {} } })({ ...state.desired, endpoint, firewall: {} });
   return { ...state, desired, machines: madeFrom(desired, state.machines) };
 }
 

@@ -17,6 +17,7 @@ const inDocker = desired();
 const onHosts = (podEncryption?: Choice): DesiredCluster => ({
   ...inDocker,
   controlPlane: { ...inDocker.controlPlane, infrastructure: { extraMounts: [], ssh: {} } },
+  firewall: {},
   ...(podEncryption && { podEncryption }),
 });
 const encrypted = { ...allocation, encryptsPods: true } as const;

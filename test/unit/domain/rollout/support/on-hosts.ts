@@ -40,7 +40,7 @@ export function onHosts({ controlPlanes = 1, workers = 1, version = from, lone, 
   const state = wholeCluster(controlPlanes, workers, version);
   const infrastructure = { ssh: {}, extraMounts: [] };
   const desired = changed(
-    { ...state.desired, ...defined({ endpoint: lone ? undefined : { host: '192.0.2.10', port: 6443 } }) },
+    { ...state.desired, firewall: {}, ...defined({ endpoint: lone ? undefined : { host: '192.0.2.10', port: 6443 } }) },
     { controlPlane: { infrastructure, ...controlPlane }, pool: { infrastructure, ...pool } },
   );
   const nameOf = ({ name, owner }: Machine) => (adopted ? name : `${owner}-${('bcdfg'[Number(name.split('-')[1]) - 1] ?? '').repeat(5)}`);
