@@ -2,7 +2,6 @@ import { defined } from '../../api/defined.ts';
 import { type Admission, removeFirewallScript, setFirewallScript } from '../../domain/hosts/firewall-scripts.ts';
 import { firewallOf, listMachineAddresses, renderRules } from '../../domain/hosts/firewall.ts';
 import type { Host, HostEntry } from '../../domain/hosts/host.ts';
-import { lookForNftScript } from '../../domain/hosts/install-script.ts';
 import { installTools } from '../../domain/hosts/system/linux.ts';
 import { firstLine } from '../../domain/printable.ts';
 import { listUnsteady, mayCatchUp } from '../../domain/rollout/firewall-change.ts';
@@ -16,6 +15,7 @@ import { SshError } from '../ssh/errors.ts';
 import { admitHosts, sideBySide, surveyAddresses } from './admit-hosts.ts';
 import { FirewallTakenBackError } from './errors.ts';
 import { tryRules } from './firewall-trial.ts';
+import { hostTarget } from './host-target.ts';
 import type { HostDeps } from './inventory.ts';
 import { createRunOnHost } from './run-on-host.ts';
 
@@ -81,7 +81,7 @@ async function changeFirewall(
       rules.set(entry, text);
     } catch (error) {
       if (signal.aborted || error instanceof SshError) throw error;
-      const reason = 'it lacks nft, and Slipway cannot install it. Add the package nftables';
+      const reason = 'it lacks nft or a kernel with nftables, and Slipway cannot install them';
       behind.set(entry.host.name, { reason, retryAt: Date.now() + installAgainMs });
     }
   });
@@ -128,14 +128,16 @@ export async function keepFirewall(deps: HostDeps, state: ClusterState, workload
   }
 }
 
+/** Fails if the host lacks the program, or its kernel nftables. */
+const useNft = 'PATH=$PATH:/usr/sbin:/sbin nft list tables';
+
 async function hasNft({ runner }: HostDeps, host: Host, signal: AbortSignal): Promise<boolean> {
-  const { stdout } = await createRunOnHost(runner)(host, 'looking for nft', lookForNftScript, { signal, timeoutMs: changeTimeoutMs });
-  return !stdout.includes('missing=');
+  return (await runner.run(hostTarget(host), useNft, { signal, timeoutMs: changeTimeoutMs })).exitCode === 0;
 }
 
 async function installNft(deps: HostDeps, host: Host, signal: AbortSignal): Promise<void> {
   if (await hasNft(deps, host, signal)) return;
-  const script = `${installTools(['nft'], host.packageRepository)}\nPATH=$PATH:/usr/sbin:/sbin nft --version`;
+  const script = `${installTools(['nft'], host.packageRepository)}\n${useNft}`;
   await createRunOnHost(deps.runner)(host, `installing nftables for the firewall (${instead})`, script, {
     signal,
     timeoutMs: installTimeoutMs,

@@ -95,10 +95,12 @@ const isAddress = (text: string): boolean => /^(\d+(\.\d+){3}|[\da-f]*:[\da-f:]+
 /** Interfaces whose addresses a host does not talk to others from: those of Services, and local bridges that many computers number alike. */
 const localLinks = /^(kube-ipvs0|nodelocaldns|docker\d+|br-[\da-f]{12}|virbr\d+|podman\d+|lx[cd]br\d+)$/;
 
-/** Parses the output of `listAddressesScript`. */
+const isOfPods = (link: string): boolean => link === 'tunl0' || podLinks.some((name) => link.startsWith(name.replace('*', '')));
+
+/** Parses the output of `listAddressesScript`. Leaves out the Pod network, whose addresses anybody can guess and must not open VXLAN. */
 export function parseHostAddresses(stdout: string): readonly string[] {
   const links = [...stdout.matchAll(/^\d+: (\S+) +inet6? ([^\s/]+)/gm)];
-  return links.flatMap(([, link = '', address = '']) => (localLinks.test(link) || !isAddress(address) ? [] : address));
+  return links.flatMap(([, link = '', address = '']) => (localLinks.test(link) || isOfPods(link) || !isAddress(address) ? [] : address));
 }
 
 /** Leaves out the Node of a Machine that was removed while its host was off. Its kubelet registers it again until the host is cleaned. */

@@ -43,7 +43,7 @@ systemctl try-restart containerd
 fi
 if [ -d /etc/slipway/firewall ]; then
 systemctl disable --quiet --now slipway-firewall.service 2>/dev/null
-rm -rf /etc/systemd/system/slipway-firewall.service /etc/slipway/firewall
+rm -rf /etc/systemd/system/slipway-firewall.service /etc/slipway/firewall /run/slipway-firewall-trial.nft /run/slipway-firewall-logins
 PATH=$PATH:/usr/sbin:/sbin nft delete table inet slipway 2>/dev/null
 systemctl daemon-reload
 fi

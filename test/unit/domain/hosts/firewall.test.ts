@@ -52,15 +52,16 @@ test('only IP addresses are admitted', () => {
   expect(listMachineAddresses(entries)).toEqual(['192.0.2.1', '2001:db8::1']);
 });
 
-test("a host talks from the addresses of its interfaces, but not from those of Services or Docker's bridges", () => {
+test("a host talks from the addresses of its interfaces, but not from those of Pods, Services or Docker's bridges", () => {
   const links = [
     'eth0 inet 192.0.2.1/24',
     'eth1 inet6 2001:db8::1/64',
     'tunl0 inet 10.9.0.1/32',
+    'flannel.1 inet 10.244.1.0/32',
     'kube-ipvs0 inet 203.0.113.1/32',
     'docker0 inet 172.17.0.1/16',
   ];
-  expect(parseHostAddresses(links.map((link) => `2: ${link} scope global`).join('\n'))).toEqual(['192.0.2.1', '2001:db8::1', '10.9.0.1']);
+  expect(parseHostAddresses(links.map((link) => `2: ${link} scope global`).join('\n'))).toEqual(['192.0.2.1', '2001:db8::1']);
 });
 
 test('the Node that a removed Machine registers again is not admitted', () => {
