@@ -392,6 +392,8 @@ configs:
       # Keeps others out of the gossip of a closed server's services. An open server has no certificate, and would not start with it.
       ${SLIPWAY_CLOSED:+system.enableRingpopTLS:}
       ${SLIPWAY_CLOSED:+- value: true}
+      # Records who has started a workflow, so that a user's kubeconfigs can be revoked with the user.
+      frontend.enablePrincipalPropagation: [{ value: true }]
   # The image's own configuration cannot ask for a certificate between the services and for a token from clients.
   temporal-closed-config:
     content: |

@@ -21,7 +21,6 @@ import { joinInstallation, listProviderHosts } from '../activities/provider-host
 import type { Services } from '../activities/services/services.ts';
 import { createClusterRecords, type ClusterRecords } from '../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../activities/store/cluster-secrets.ts';
-import { createIssuedKubeconfigs } from '../activities/store/issued-kubeconfigs.ts';
 import { finishKeyChange } from '../activities/store/change-store-key.ts';
 import { unlockStore } from '../activities/store/unlock-store.ts';
 import { createClusterMarks } from '../activities/continuation/cluster-marks.ts';
@@ -40,6 +39,7 @@ import { readClusterSummary } from '../workflows/contracts/cluster-summary.ts';
 import { controlTaskQueue, hostTaskQueue, workflowTypes, type AutoscaleInput } from '../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId, alertsSignal, pageSignal } from '../workflows/contracts/messages.ts';
 import { clusterNameKey, startUnlisted, clusterHealthyKey } from '../workflows/contracts/search-attributes.ts';
+import { composeAccess } from './access.ts';
 import { composeBackups, serverTools } from './backups.ts';
 import type { WorkerConfig } from './config.ts';
 import { connectEngine } from './connect-engine.ts';
@@ -115,7 +115,7 @@ export async function composeActivities(
     secrets,
     credentials,
     drills: createDrillRecords(store),
-    kubeconfigs: createIssuedKubeconfigs(store),
+    ...composeAccess({ client, store, records, secrets, box, destination: backups.destination, now }),
     box,
     clusters,
     withHelm: createHelmRunner(findHelm),

@@ -35,7 +35,7 @@ export { configureDetector } from './steps/configure-detector.ts';
 export { configureEgress } from './steps/configure-egress.ts';
 export { configureFirewall } from './steps/configure-firewall.ts';
 export { configureLogin } from './steps/configure-login.ts';
-export { issueKubeconfig, revokeKubeconfig } from './requests/kubeconfigs.ts';
+export { issueKubeconfig, revokeKubeconfig, revokeKubeconfigsOf } from './requests/kubeconfigs.ts';
 export { deleteCluster, prepareUndo, releaseCluster } from './steps/delete-cluster.ts';
 export { requestDeletion } from './deletion/request-deletion.ts';
 export { ensureInfrastructure } from './steps/ensure-infrastructure.ts';

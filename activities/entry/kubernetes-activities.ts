@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bringsNetwork, readObjects } from '../../api/delivered-objects.ts';
+import { bringsNetwork, isOfTenant, readObjects } from '../../api/delivered-objects.ts';
 import type { DesiredCluster, ResourceSet } from '../../api/desired-cluster.ts';
 import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { describeUnavailable } from '../../domain/addons/judge-workload.ts';
@@ -10,7 +10,8 @@ import { nodeMetadata, nodeTaints } from '../../domain/node/node-labels.ts';
 import type { RecoverySource } from '../../domain/state/recovery.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { createSetWorkloads } from '../addons/set-workloads.ts';
-import { syncKubeconfigs } from '../kubernetes/sync-kubeconfigs.ts';
+import { syncAccess } from '../kubernetes/sync-access.ts';
+import { grantsOf } from '../store/grant-history.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { waitForWorkloads, type WorkloadsWait } from '../kubernetes/wait-for-workloads.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from '../runtime/progress.ts';
@@ -27,7 +28,8 @@ const pollMs = 250;
 const certificateWithinMs = 15_000;
 
 /** Installs add-ons and changes Nodes and other objects through a cluster's API. */
-export function createKubernetesActivities({ workload, bootstrapper, secrets, kubeconfigs, now }: Services) {
+export function createKubernetesActivities(deps: Services) {
+  const { workload, bootstrapper, secrets, kubeconfigs, now } = deps;
   const reveal = async (value: SecretValue): Promise<string> => {
     if ('ref' in value) return secrets.resolveSecret(value.ref);
     throw new Error('the objects of a ClusterResourceSet were not stored when its manifest was accepted');
@@ -50,7 +52,7 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
   /** Gives kubeconfigs their rights at once. The health watch would do it only after the operation has reported its end. */
   const grantIssued = async (scope: ClusterScope): Promise<void> => {
     if ((await kubeconfigs.list(scope.cluster.uid)).length === 0) return;
-    await syncKubeconfigs({ workload, kubeconfigs, now }, { access: apiAccess(scope) }, cancellationSignal());
+    await syncAccess(deps, { access: apiAccess(scope) }, cancellationSignal());
   };
   return onHostQueue({
     /** With `isNew`, also grants the kubeconfigs that were issued before the cluster had an API server. */
@@ -62,15 +64,20 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
     },
 
     /**
-     * Brings the bindings of an etcd snapshot up to date: kubeconfigs that were revoked since lose their rights, and newer ones get theirs.
+     * Brings the bindings of an etcd snapshot up to date: access that has ended since is withdrawn, and newer kubeconfigs get their rights.
      * A cluster that keeps the keys of the backed-up cluster also takes over its kubeconfigs.
      */
     async restoreKubeconfigs({ from, ...scope }: ClusterScope & { readonly from?: RecoverySource }): Promise<void> {
       for (const record of from?.keys === 'kept' ? await kubeconfigs.list(from.cluster.uid) : []) {
         await kubeconfigs.add(scope.cluster.uid, record);
       }
-      const request = { access: apiAccess(scope), isClone: from?.keys === 'own' };
-      await syncKubeconfigs({ workload, kubeconfigs, now }, request, cancellationSignal());
+      await syncAccess(deps, { access: apiAccess(scope), restored: from?.keys === 'own' ? 'clone' : 'own' }, cancellationSignal());
+    },
+
+    /** Ends the access that has left the manifest. With `replacedSets`, also that of their workloads. */
+    async withdrawAccess(request: ClusterScope & { readonly replacedSets?: readonly (readonly ResourceSet[])[] }): Promise<void> {
+      const replaced = await Promise.all((request.replacedSets ?? []).map((sets) => grantsOf(sets, reveal)));
+      await syncAccess(deps, { access: apiAccess(request), replaced }, cancellationSignal());
     },
 
     /**
@@ -108,11 +115,11 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
 
     /**
      * Applies the objects of one ClusterResourceSet in the order of its resources. ApplyOnce updates only the objects that differ from
-     * one of `earlierSets`.
+     * one of `earlierSets`. `withoutTenants` leaves out the bindings of each resource that has a tenant.
      * @throws DeliveryError, ObjectsNotAcceptedError
      */
     async applyResourceSet(
-      request: ClusterScope & { set: ResourceSet; earlierSets?: readonly (readonly ResourceSet[])[] },
+      request: ClusterScope & { set: ResourceSet; earlierSets?: readonly (readonly ResourceSet[])[]; withoutTenants?: true },
     ): Promise<{ readonly warnings: readonly string[]; readonly hasWorkloads: boolean; readonly hasNetwork: boolean }> {
       const { name, strategy, resources } = request.set;
       const warnings: string[] = [];
@@ -120,7 +127,11 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
       const earlier = strategy === 'ApplyOnce' ? await Promise.all((request.earlierSets ?? []).map(hashObjects)) : [];
       for (const resource of resources) {
         reportProgress({ phase: `ClusterResourceSet ${name}`, waitingFor: `the objects of ${resource.kind} ${resource.name}` });
-        const objects = readObjects(await reveal(resource.content)) ?? [];
+        const all = readObjects(await reveal(resource.content)) ?? [];
+        const objects =
+          request.withoutTenants === true && all.some(isOfTenant) ? all.filter(({ kind }) => !kind.endsWith('RoleBinding')) : all;
+        if (objects.length < all.length)
+          warnings.push(`ClusterResourceSet ${name}: its bindings wait until all Machines have the new safeguards`);
         const changed = objects.filter((object) => earlier.some((hashes) => !hashes.has(canonicalHash(object))));
         const warned = await workload.deliver(apiAccess(request), { objects, strategy, changed }, cancellationSignal());
         warnings.push(...warned.map((warning) => `ClusterResourceSet ${name}: ${describeWarning(warning, resource.kind)}`));

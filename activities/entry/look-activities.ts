@@ -1,11 +1,14 @@
+import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
+import { defined } from '../../api/defined.ts';
 import { seal } from '../../api/secrets/sealed-box.ts';
 import type { Api } from '../kubernetes/read-api.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import type { ApiClients } from '../kubernetes/api-client.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { subjectName } from '../../domain/state/client-identity.ts';
 import { ClusterNotFoundError } from '../runtime/request-errors.ts';
 import type { OpenBackup, BackupLookRequest } from '../../domain/backup/look.ts';
 import type { ReadReport } from '../../domain/backup/objects/api-resource.ts';
@@ -18,7 +21,7 @@ import { exportObjects } from '../backup-server/export-objects.ts';
 import { ignoreAway, toNamedCluster, withRoutes } from '../runtime/placement.ts';
 
 type Deps = ServingDeps &
-  Pick<Services, 'now'> & {
+  Pick<Services, 'now' | 'kubeconfigs' | 'findRequester'> & {
     readonly records: Pick<Services['records'], 'findByName' | 'listByName' | 'appendJournal'>;
     readonly apiClients: (access: ApiAccess) => Promise<Pick<ApiClients, 'config'>>;
     /** Gives a workflow the next page of its answer. */
@@ -35,7 +38,7 @@ class TooManyObjectsError extends Error {
 }
 
 export function createLookActivities(deps: Deps) {
-  const { records, now } = deps;
+  const { records, kubeconfigs, now } = deps;
 
   const connect = async ({ name, uid }: ClusterIdentity): Promise<Api> => {
     const { identity: cluster, allocation } = (await records.findByName(name)) ?? {};
@@ -55,6 +58,17 @@ export function createLookActivities(deps: Deps) {
     await records.appendJournal(uid, { ...what, id: workflowId, at: now(), actor, reason });
   };
 
+  /** Records the kubeconfig of an open backup, for as long as that is open, so that it is listed and revoked like any other. */
+  const recordKubeconfig = async ({ uid }: ClusterIdentity, { id: backup, actor }: Task, expiresAt: number) => {
+    const [id, { at: issuedAt, user: fetchedBy }] = [randomBytes(6).toString('hex'), await deps.findRequester()];
+    const what = { schemaVersion: 1, grant: 'backup', user: subjectName(id), groups: [], reason: `backup ${backup}` } as const;
+    await kubeconfigs.add(uid, { issued: { ...what, id, actor, ...defined({ fetchedBy }), issuedAt, expiresAt } });
+    return {
+      isRevoked: async () => (await kubeconfigs.list(uid, id)).some(({ revoked }) => revoked !== undefined),
+      [Symbol.asyncDispose]: () => kubeconfigs.forget(uid, id),
+    };
+  };
+
   const activities = {
     /** Opens, exports or compares a backup. The answer goes to the workflow in pages that only the CLI can read. */
     async lookIntoBackup(task: Task): Promise<ReadReport> {
@@ -69,10 +83,13 @@ export function createLookActivities(deps: Deps) {
           return { ...report, notes: notes.length > 200 ? [...notes.slice(0, 200), `and ${notes.length - 200} more notes`] : notes };
         }
         const opened: OpenBackup = { kubeconfig: served.kubeconfig, host: hostname(), port: served.port, until: now() + look.ttlMs };
+        await using kubeconfig = await recordKubeconfig(cluster, task, opened.until);
         await write(JSON.stringify(opened));
         await end();
         reportProgress({ phase: `open at 127.0.0.1:${opened.port} on ${opened.host}` });
-        while (now() < opened.until) await sleep(1000, undefined, { signal: served.signal }).then(served.requireRunning);
+        while (now() < opened.until && !(await kubeconfig.isRevoked())) {
+          await sleep(1000, undefined, { signal: served.signal }).then(served.requireRunning);
+        }
         return { objects: 0, unread: [] };
       });
     },

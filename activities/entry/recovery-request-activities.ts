@@ -1,4 +1,5 @@
 import { defined } from '../../api/defined.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { countsAsNewest, findNewest } from '../../domain/backup/newest-backup.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
@@ -8,6 +9,7 @@ import { unsealKeys } from '../backup/backup-key.ts';
 import { BackupKeyError, BackupNotFoundError, OnlyFormerBackupError } from '../backup/errors.ts';
 import { readBackup, type ReadBackup, specificationToRestore } from '../backup/read-backup.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
+import { type EndedAccessDeps, withoutEndedAccess } from '../recovery/without-ended-access.ts';
 import type { Services } from '../services/services.ts';
 
 type BackupCheckDeps = Pick<Services, 'catalog' | 'keys' | 'box'>;
@@ -79,10 +81,11 @@ export function checkedBackup(read: ReadBackup): CheckedBackup {
 }
 
 /** Checks a backup before a recovery changes anything. */
-export function createRecoveryRequestActivities(deps: BackupCheckDeps) {
+export function createRecoveryRequestActivities(deps: BackupCheckDeps & EndedAccessDeps) {
   return {
     async checkBackup(request: BackupCheck): Promise<CheckedBackup> {
-      const checked = checkedBackup(await readWholeBackup(deps, request));
+      const read = await withoutEndedAccess(deps, await readWholeBackup(deps, request));
+      const checked = { ...checkedBackup(read), ...withoutEmpty({ endedAccess: read.ended }) };
       if (request.id !== undefined) return checked;
       const { backups, unreadable } = await deps.catalog.list({ name: request.cluster, uid: checked.cluster.uid }, cancellationSignal());
       const skipped = backups

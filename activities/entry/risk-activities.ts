@@ -3,7 +3,7 @@ import { findObstacle, type ServingDeps } from '../backup-server/serve-backup.ts
 import { findBlockingBudgets } from '../kubernetes/budgets.ts';
 import { list } from '../kubernetes/read-data.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { DesiredCluster, ResourceSet } from '../../api/desired-cluster.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { PlannedDrain } from '../../domain/drain/blocking-budgets.ts';
 import type { Services } from '../services/services.ts';
@@ -14,6 +14,9 @@ import { warnOfNoRehearsal } from '../../domain/rollout/rehearsal.ts';
 import { webhookKinds } from '../../domain/recovery/webhooks/condition.ts';
 import { type AdmissionWebhook, refusedWithoutPod, warnOfRemovedApis, warnOfWebhook } from '../../domain/plan/risks.ts';
 import { type MarkedNode, findMarksByHand, warnOfMarks } from '../../domain/node/marks-by-hand.ts';
+import { describeEnded, findEnded } from '../../domain/access/grants.ts';
+import { grantsOf } from '../store/grant-history.ts';
+import { revealSecret } from '../store/reveal-secret.ts';
 import { toCluster, withRoutes } from '../runtime/placement.ts';
 
 type Reading = Parameters<typeof list>[0];
@@ -27,11 +30,18 @@ type RiskRequest = ClusterScope & {
 };
 
 export function createRiskActivities(
-  deps: Pick<Services, 'workload' | 'maintenance' | 'bootstrapper' | 'now'> & Pick<ServingDeps, 'toolsOf'>,
+  deps: Pick<Services, 'workload' | 'maintenance' | 'bootstrapper' | 'secrets' | 'box' | 'now'> & Pick<ServingDeps, 'toolsOf'>,
 ) {
   const { workload, maintenance, bootstrapper } = deps;
   const observe = createObserver({ now: deps.now, patienceMs: 8000 });
   const activities = {
+    /** Returns a line for each access that ends when the ClusterResourceSets change. */
+    async previewEndedAccess(sets: Readonly<Record<'before' | 'after', readonly ResourceSet[]>>): Promise<readonly string[]> {
+      const read = (which: keyof typeof sets) => grantsOf(sets[which], (value) => revealSecret(deps, value));
+      const [before, after] = await Promise.all([read('before'), read('after')]);
+      return describeEnded(after, findEnded({ ...after, withdrawn: [] }, [], [before]));
+    },
+
     /** Returns warnings of what could hold up or break a plan's steps. Leaves out those for which the cluster does not answer. */
     async findRisks({ drains, replaced, upgrade, ...scope }: RiskRequest): Promise<readonly string[]> {
       const ask = async (find: (reading: Reading) => Promise<readonly string[]>): Promise<readonly string[]> => {

@@ -23,6 +23,7 @@ import { ClusterDeletedError, RecordConflictError } from '../store/errors.ts';
 import { restoreHosts, setAsideChanged } from '../recovery/restore-hosts.ts';
 import { askApi } from '../recovery/ask-api.ts';
 import { findMachines } from '../recovery/find-machines.ts';
+import { withoutEndedAccess } from '../recovery/without-ended-access.ts';
 import { type Router, withRoutes } from '../runtime/placement.ts';
 
 /** Identifies the backup to restore from. `uid` is the cluster UID that was read from the backup when it was verified. */
@@ -60,7 +61,7 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
     const { name, uid, id } = request;
     const where = `backup ${id} of cluster ${name}`;
     reportProgress({ phase: `reading and checking ${where}` });
-    const read = await readBackup(await catalog.open(request, await keys.list(), signal));
+    const read = await withoutEndedAccess(deps, await readBackup(await catalog.open(request, await keys.list(), signal)));
     const existing = await findRecord(request);
     reportProgress({ phase: "storing the backup's contents" });
     await records.takeOver(read.manifest.cluster);

@@ -28,6 +28,7 @@ export type ClusterCredentials = {
     uid: string,
     access: PersonAccess & {
       readonly identity: ClientIdentity;
+      readonly actsAs?: ClientIdentity | undefined;
       readonly lifetime: { readonly ttlMs: number } | { readonly atMostMs: number };
     },
   ): Promise<SignedKubeconfig>;
@@ -97,7 +98,8 @@ export function createCredentials(dependencies: {
   };
 
   return {
-    personKubeconfig: (uid, { identity, lifetime, ...access }) => issue({ uid, identity, lifetime, kubeconfig: namesOf(access) }),
+    personKubeconfig: (uid, { identity, lifetime, actsAs, ...access }) =>
+      issue({ uid, identity, lifetime, kubeconfig: { ...namesOf(access), actsAs } }),
     async oidcKubeconfig(uid, { oidc, clientSecret, ...access }) {
       const { ca } = await dependencies.secrets.loadPki(uid);
       return renderKubeconfig({ ...namesOf(access), oidc, clientSecret, caPem: ca.certificatePem });

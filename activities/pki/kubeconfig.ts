@@ -1,5 +1,7 @@
 import { stringify } from 'yaml';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { listScopes, type OidcLogin } from '../../api/oidc-login.ts';
+import type { ClientIdentity } from '../../domain/state/client-identity.ts';
 import type { CertificateAndKey } from './certificate-authority.ts';
 
 /** `clientSecret` is the plain text of the login's secret. Undefined: the kubeconfig gets none. */
@@ -19,6 +21,8 @@ export function renderKubeconfig(
     readonly tlsServerName?: string;
     readonly proxyUrl?: string | undefined;
     readonly contextName?: string;
+    /** The user and groups that each request impersonates. */
+    readonly actsAs?: ClientIdentity | undefined;
     readonly extension?: Readonly<Record<string, string>>;
   },
 ): string {
@@ -34,18 +38,19 @@ export function renderKubeconfig(
     'oidc' in content
       ? { exec: loginCommand(content) }
       : { 'client-certificate-data': encode(content.certificatePem), 'client-key-data': encode(content.privateKeyPem) };
+  const actsAs = content.actsAs && { as: content.actsAs.user, ...withoutEmpty({ 'as-groups': content.actsAs.groups }) };
   return stringify(
     {
       apiVersion: 'v1',
       kind: 'Config',
       clusters: [{ name: content.clusterName, cluster }],
-      users: [{ name: content.userName, user }],
+      users: [{ name: content.userName, user: { ...user, ...actsAs } }],
       contexts: [{ name: context, context: { cluster: content.clusterName, user: content.userName } }],
       'current-context': context,
       preferences: {},
     },
-    // Keeps base64 on one line, as kubectl does.
-    { lineWidth: 0 },
+    // Keeps base64 on one line, as kubectl does. kubectl reads YAML 1.1, in which a name such as "no" needs quotes.
+    { lineWidth: 0, compat: 'yaml-1.1' },
   );
 }
 

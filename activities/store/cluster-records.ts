@@ -66,8 +66,8 @@ export type ClusterRecords = {
    * @throws as `save`
    */
   saveState(state: ClusterState): Promise<ClusterRecord>;
-  /** Lists the cluster's revisions, oldest first. */
-  listRevisions(uid: string): Promise<readonly ClusterRevision[]>;
+  /** Lists the cluster's revisions, oldest first; with `after`, only those with a higher number. */
+  listRevisions(uid: string, after?: number): Promise<readonly ClusterRevision[]>;
   markDeleted(uid: string, at: number, how?: 'released'): Promise<void>;
   isDeleted(uid: string): Promise<boolean>;
   /** Appends entries to a cluster's journal and returns those that were new. Safe to retry, because readJournal drops duplicate IDs. */
@@ -232,7 +232,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
       return (await Promise.all(found)).flat();
     },
     saveRevision: (uid, revision, content) => saveRevision(store, uid, { revision, ...content }),
-    listRevisions: (uid) => listRevisions(store, uid),
+    listRevisions: (uid, after) => listRevisions(store, uid, after),
     async takeOver({ name, uid, installation }) {
       await store.createIfAbsent(takenOverKey(uid), encodeJson({ installation }));
       await takeName(store, name, uid);

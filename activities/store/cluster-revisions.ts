@@ -30,12 +30,12 @@ export async function putRevision(
   await store[isFinal ? 'createIfAbsent' : 'put'](revisionKey(uid, revision), encodeDocument('revision', revision));
 }
 
-function revisionKey(uid: string, { revision }: ClusterRevision): string {
+function revisionKey(uid: string, { revision }: Pick<ClusterRevision, 'revision'>): string {
   return clusterKey(uid, 'revisions', `${String(revision).padStart(8, '0')}.json`);
 }
 
-export async function listRevisions(store: Store, uid: string): Promise<readonly ClusterRevision[]> {
-  const keys = await store.list(clusterKey(uid, 'revisions', ''));
+export async function listRevisions(store: Store, uid: string, after = 0): Promise<readonly ClusterRevision[]> {
+  const keys = (await store.list(clusterKey(uid, 'revisions', ''))).filter((key) => key > revisionKey(uid, { revision: after }));
   const revisions = await Promise.all(keys.map((key) => readDocument(store, 'revision', key)));
   return revisions.filter((revision) => revision !== undefined);
 }

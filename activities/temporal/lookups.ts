@@ -1,4 +1,6 @@
-import { ScheduleNotFoundError, WorkflowNotFoundError, type WorkflowClient } from '@temporalio/client';
+import { ScheduleNotFoundError, WorkflowNotFoundError, type Client, type WorkflowClient } from '@temporalio/client';
+import { optionalTsToMs } from '@temporalio/common';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { ClusterSummary } from '../../domain/status/summarize-cluster.ts';
@@ -16,6 +18,16 @@ export async function ifFound<T>(call: Promise<T>): Promise<T | undefined> {
 /** True if a workflow is running; false if it has ended or is unknown to Temporal. `runId` defaults to the latest run. */
 export async function isRunning(client: WorkflowClient, workflowId: string, runId?: string): Promise<boolean> {
   return (await ifFound(client.getHandle(workflowId, runId).describe()))?.status.name === 'RUNNING';
+}
+
+/** Returns when a workflow was started, and the subject of the token that started it. Temporal records that with `frontend.enablePrincipalPropagation`. */
+export async function findStarter(
+  { workflowService, options: { namespace } }: Client,
+  execution: { workflowId: string; runId: string },
+): Promise<{ readonly at: number; readonly user?: string }> {
+  const { history } = await workflowService.getWorkflowExecutionHistory({ namespace, execution, maximumPageSize: 1 });
+  const { eventTime, principal } = history?.events?.[0] ?? {};
+  return { at: optionalTsToMs(eventTime) ?? Date.now(), ...withoutEmpty({ user: principal?.name ?? '' }) };
 }
 
 export type ClusterLookup = {

@@ -4,7 +4,7 @@ import type { MembersAnswer, WatchedFacts } from '../../domain/health/judge-cont
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { joinedControlPlanes, type Machine } from '../../domain/state/machine.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
-import type { KubeconfigSyncDeps } from '../kubernetes/sync-kubeconfigs.ts';
+import type { KubeconfigSyncDeps } from '../kubernetes/sync-access.ts';
 import { createDriftLook, createNodesLook, type LookRequest } from './look-for-drift.ts';
 import type { MeasureControlPlane } from './measure-control-plane.ts';
 import { createObserver } from './observer.ts';

@@ -1,10 +1,10 @@
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { currentCaller } from '../../client/actor.ts';
-import { PartialError, UsageError } from '../../client/errors.ts';
+import { messageOf, PartialError, UsageError } from '../../client/errors.ts';
 import { fetchCluster } from '../../client/temporal/clusters.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
-import { KUBECONFIG_ID, type KubeconfigRecord } from '../../domain/access/issued-kubeconfig.ts';
+import { KUBECONFIG_ID, type KubeconfigRecord, type UserRemoval } from '../../domain/access/issued-kubeconfig.ts';
 import { subjectName } from '../../domain/state/client-identity.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
@@ -29,9 +29,9 @@ export async function listAccess(name: string, output: OutputFlags['output']): P
     renderColumns(records, {
       ID: ({ issued }) => issued.id,
       RIGHTS: ({ issued: { grant } }) =>
-        typeof grant === 'string' ? { admin: 'admin', none: 'by RBAC' }[grant] : `tenant ${grant.tenant}`,
+        typeof grant === 'string' ? { admin: 'admin', none: 'by RBAC', backup: 'open backup' }[grant] : `tenant ${grant.tenant}`,
       USER: ({ issued }) => (issued.user === subjectName(issued.id) ? undefined : issued.user),
-      'ISSUED BY': ({ issued }) => oneLine(issued.actor),
+      'ISSUED BY': ({ issued: { actor, fetchedBy } }) => oneLine(fetchedBy === undefined ? actor : `${fetchedBy} (${actor})`),
       AGE: ({ issued }) => formatAge(Date.now() - issued.issuedAt),
       EXPIRES: ({ issued }) => describeDateTime(issued.expiresAt),
       STATE: stateOf,
@@ -57,7 +57,30 @@ export async function revokeAccess(name: string, id: string): Promise<void> {
   }
   writeStory(`kubeconfig ${id} of cluster ${name} is revoked`);
   const others = [issued.user, ...issued.groups].filter((subject) => subject !== subjectName(id));
-  if (others.length > 0) writeStory(`It keeps the rights that your own bindings give to ${others.join(', ')}.`);
+  if (others.length > 0 && issued.impersonates !== true)
+    writeStory(`It keeps the rights that your own bindings give to ${others.join(', ')}.`);
+}
+
+/** @throws PartialError if a kubeconfig may still work. The worker completes the revocations by itself. */
+export async function revokeAccessOf(removal: UserRemoval): Promise<void> {
+  const { user } = removal;
+  const unconfirmed = (evidence: string) =>
+    new PartialError({
+      what: `kubeconfigs that user ${user} has fetched may still work`,
+      evidence,
+      next: [`slipway user remove ${user}   (Slipway completes it when its worker runs and the API servers answer; this checks it)`],
+    });
+  const results = await withTemporal((session) =>
+    runWorkflow(session, { type: 'revokeKubeconfigsOf', idPrefix: `user/${user}/revoke`, input: removal, timeoutMs: 300_000 }),
+  ).catch((error: unknown) => Promise.reject(unconfirmed(messageOf(error))));
+  for (const { cluster, ids, left, pending } of results) {
+    if (ids.length > 0 && pending === undefined) writeStory(`cluster ${cluster}: revoked kubeconfigs ${ids.join(', ')}`);
+    if (left.length === 0) continue;
+    writeStory(`cluster ${cluster}: an earlier release or an open installation has issued ${left.join(', ')}, which stay valid.`);
+    writeStory(`  To see whether ${user} has one: slipway access list ${cluster}`);
+  }
+  const pending = results.flatMap(({ cluster, pending: why }) => (why === undefined ? [] : `cluster ${cluster}: ${why}`));
+  if (pending.length > 0) throw unconfirmed(pending.join('\n'));
 }
 
 const oneLine = (text: string): string => text.replaceAll(/\p{Cc}+/gu, ' ');
@@ -69,7 +92,7 @@ function stateOf({ revoked, isWithdrawn }: KubeconfigRecord): string {
 
 function viewOf(record: KubeconfigRecord) {
   const { issued, revoked } = record;
-  const { id, grant, user, groups, actor, reason = null } = issued;
+  const { id, grant, user, groups, actor, fetchedBy = null, reason = null } = issued;
   return {
     id,
     state: stateOf(record),
@@ -77,6 +100,7 @@ function viewOf(record: KubeconfigRecord) {
     user,
     groups,
     actor,
+    fetchedBy,
     reason,
     issuedAt: formatTime(issued.issuedAt),
     expiresAt: formatTime(issued.expiresAt),

@@ -10,6 +10,7 @@ import { shellWord } from '../../client/shell-word.ts';
 import { fetchCluster } from '../../client/temporal/clusters.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
+import { lackingIsolation } from '../../domain/access/isolation.ts';
 import { describeJumpHost, findApiHosts } from '../../domain/hosts/jump-host.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import { hasSecondNetwork } from '../../domain/hosts/node-address.ts';
@@ -58,6 +59,9 @@ export async function writeKubeconfig(names: readonly string[], flags: Kubeconfi
     if (flags.oidc !== true || state.desired.oidc?.clientSecret !== undefined) {
       for (const file of merge === true ? findMergedFiles(files, entryName(name)) : [filename]) await keepOutOfGit(file);
     }
+    const lacking = holder.tenant === undefined ? [] : lackingIsolation(state.desired);
+    if (lacking.length > 0)
+      writeStory(`Warning: tenants of cluster ${name} lack ${lacking.join(' and ')} until you apply its manifest again`);
     const asked = flags.oidc === true ? fetchOidcKubeconfig(session, state) : issueKubeconfig(session, state, holder);
     const [kubeconfig] = await Promise.all([asked, tellWayToApi(session, state)]);
     return kubeconfig;

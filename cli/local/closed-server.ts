@@ -13,6 +13,8 @@ const services = ['frontend', 'internal-frontend', 'history', 'matching', 'worke
 const dynamicConfig = {
   // Without this, anybody could join the gossip that tells the services each other's addresses.
   'system.enableRingpopTLS': true,
+  // Records who has started a workflow, so that a user's kubeconfigs can be revoked with the user.
+  'frontend.enablePrincipalPropagation': true,
   // The development server's settings for a single SQLite database.
   'history.hostLevelCacheMaxSize': 8096,
   'history.persistenceMaxQPS': 45_000,

@@ -261,5 +261,11 @@ export function tellOfBackup(backup: CheckedBackup, losses: readonly string[], f
     (id) =>
       `backup ${id} is newer, but was skipped because it is damaged or cannot be read: slipway backup list cluster/${backup.cluster.name}`,
   );
-  writeStory(renderPlanNotes([{ lead: '✓ ', text: intact }, ...[...skipped, ...losses].map(warning)], colorsFor(process.stderr), flags));
+  writeStory(
+    renderPlanNotes(
+      [{ lead: '✓ ', text: intact }, ...[...skipped, ...(backup.endedAccess ?? []), ...losses].map(warning)],
+      colorsFor(process.stderr),
+      flags,
+    ),
+  );
 }

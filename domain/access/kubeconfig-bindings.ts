@@ -2,30 +2,36 @@ import { defined } from '../../api/defined.ts';
 import { tenantGroup } from '../../api/tenant.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { subjectName } from '../state/client-identity.ts';
-import type { IssuedKubeconfig, KubeconfigRecord } from './issued-kubeconfig.ts';
+import { placeOf, RBAC_GROUP as apiGroup, RBAC_VERSION, type Binding } from './binding.ts';
+import { isRevocable, type IssuedKubeconfig, type KubeconfigRecord } from './issued-kubeconfig.ts';
 
 /** Label of all bindings that Slipway makes for kubeconfigs. Its value is the kubeconfig's ID. */
 export const KUBECONFIG_LABEL = 'slipway.dev/kubeconfig';
 /** Annotation with a copy of the kubeconfig's record, from which a store that lacks the record gets it back (ADR 42). */
 export const RECORD_ANNOTATION = 'slipway.dev/kubeconfig-record';
 
-const apiGroup = 'rbac.authorization.k8s.io';
-export const RBAC_VERSION = `${apiGroup}/v1`;
-
-type Texts = Readonly<Record<string, string>>;
-type Reference = { readonly apiGroup?: string; readonly kind: string; readonly name: string };
-
-/** A RoleBinding or ClusterRoleBinding. */
-export type Binding = {
+/** A ClusterRole that Slipway has made for a kubeconfig. */
+export type Role = {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace?: string; readonly labels: Texts; readonly annotations: Texts };
-  readonly roleRef: Reference;
-  readonly subjects: readonly Reference[];
+  readonly metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> };
+  readonly rules?: unknown;
 };
 
-/** Every user has system:basic-user anyway, so a tenant's ClusterRoleBinding only carries the record. */
-const roleOf = ({ grant }: IssuedKubeconfig): string => (grant === 'admin' ? 'cluster-admin' : 'system:basic-user');
+function roleOf({ id, grant, impersonates }: IssuedKubeconfig): string {
+  if (impersonates === true) return subjectName(id);
+  // Every user has system:basic-user anyway, so that binding only carries the record.
+  return grant === 'admin' ? 'cluster-admin' : 'system:basic-user';
+}
+
+/** Returns the ClusterRole that lets a kubeconfig act as its user and groups, and as nobody else. */
+function impersonationOf({ id, user, groups }: IssuedKubeconfig): Role {
+  // A rule without resourceNames would allow all names.
+  const rules = Object.entries({ users: [user], groups })
+    .filter(([, names]) => names.length > 0)
+    .map(([resource, resourceNames]) => ({ apiGroups: [''], resources: [resource], resourceNames, verbs: ['impersonate'] }));
+  return { apiVersion: RBAC_VERSION, kind: 'ClusterRole', metadata: { name: subjectName(id), labels: { [KUBECONFIG_LABEL]: id } }, rules };
+}
 
 const subjectOf = ({ id, user }: IssuedKubeconfig) => ({
   apiGroup,
@@ -70,29 +76,39 @@ function tenantBindingsOf({ issued, revoked }: KubeconfigRecord, found: readonly
 }
 
 const isOurs = ({ metadata }: Binding): boolean => KUBECONFIG_LABEL in metadata.labels;
-const placeOf = ({ kind, metadata }: Binding): string => `${kind}/${metadata.namespace ?? ''}/${metadata.name}`;
 
 /**
  * True if a binding has the name and the role that its record stands for. Other records must not be trusted, because a user who may bind
  * only a small role could make Slipway grant cluster-admin.
  */
-export function isBindingOf(binding: Binding, record: KubeconfigRecord): boolean {
-  return placeOf(binding) === placeOf(bindingOf(record)) && binding.roleRef.name === roleOf(record.issued);
+export function isBindingOf(binding: Binding, record: KubeconfigRecord, roles: readonly Role[]): boolean {
+  const { issued, revoked } = record;
+  const rulesOf = (role: Role | undefined): string => canonicalHash(role?.rules ?? []);
+  const role = roles.find(({ metadata }) => metadata.name === roleOf(issued));
+  if (issued.impersonates === true && revoked === undefined && rulesOf(role) !== rulesOf(impersonationOf(issued))) return false;
+  return placeOf(binding) === placeOf(bindingOf(record)) && binding.roleRef.name === roleOf(issued);
+}
+
+function except(roles: readonly Role[], others: readonly Role[]): readonly Role[] {
+  const names = new Set(others.map(({ metadata }) => metadata.name));
+  return roles.filter(({ metadata }) => !names.has(metadata.name));
 }
 
 type BindingChanges = {
   /** Must not overwrite a binding that exists, because it may be that of a revocation which another worker has just written. */
-  readonly create: readonly Binding[];
+  readonly create: readonly (Role | Binding)[];
   readonly overwrite: readonly Binding[];
-  readonly remove: readonly Binding[];
+  readonly remove: readonly (Binding | Role)[];
 };
 
 /**
  * Decides how the bindings that were found in a cluster must change, so that they match the records of unexpired kubeconfigs.
  * @param found Slipway's bindings for these kubeconfigs, and all other bindings if one of the kubeconfigs is a tenant's
+ * @param roles Slipway's ClusterRoles for these kubeconfigs
  */
-export function decideBindings(records: readonly KubeconfigRecord[], found: readonly Binding[]): BindingChanges {
-  const granted = records.filter(({ issued }) => issued.grant !== 'none');
+export function decideBindings(records: readonly KubeconfigRecord[], found: readonly Binding[], roles: readonly Role[]): BindingChanges {
+  const granted = records.filter(({ issued }) => isRevocable(issued) && issued.grant !== 'backup');
+  const wantedRoles = granted.filter(({ issued, revoked }) => issued.impersonates && !revoked).map(({ issued }) => impersonationOf(issued));
   const present = new Map(found.map((binding) => [placeOf(binding), binding]));
   const wanted = new Map(
     granted.flatMap((record) => [bindingOf(record), ...tenantBindingsOf(record, found)]).map((binding) => [placeOf(binding), binding]),
@@ -104,8 +120,11 @@ export function decideBindings(records: readonly KubeconfigRecord[], found: read
     );
   };
   return {
-    create: [...wanted.values()].filter((binding) => binding.subjects.length > 0 && !present.has(placeOf(binding))),
+    create: [
+      ...except(wantedRoles, roles),
+      ...[...wanted.values()].filter((binding) => binding.subjects.length > 0 && !present.has(placeOf(binding))),
+    ],
     overwrite: [...wanted.values()].filter((binding) => binding.subjects.length === 0 && !isWritten(binding)),
-    remove: found.filter((binding) => isOurs(binding) && !wanted.has(placeOf(binding))),
+    remove: [...found.filter((binding) => isOurs(binding) && !wanted.has(placeOf(binding))), ...except(roles, wantedRoles)],
   };
 }

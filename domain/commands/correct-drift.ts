@@ -2,6 +2,7 @@ import { compareDesired, describeChange } from '../../api/compare/compare-desire
 import { automatic } from '../state/operation.ts';
 import { pauseOf } from '../state/pause-cluster.ts';
 import { changeDesired, hasRolloutLeft } from './change-cluster.ts';
+import { awaitsIsolation } from '../access/isolation.ts';
 import { planInPlace } from '../plan/plan-in-place.ts';
 import { leftCordoned } from '../progress/cordons.ts';
 import { startAutomatic } from '../state/accept-command.ts';
@@ -105,7 +106,10 @@ function restoreSettings(state: ClusterState, now: number): ClusterState {
   const controlPlane = ownerOfControlPlane(state.desired);
   const operation = operationOfOwner(state, controlPlane);
   // kubeadm's configuration is left to a rollout that waits for a window, because an upload would already contain the new version.
-  const drift = (state.health?.drift ?? []).filter(({ part }) => part !== 'kubeadm configuration' || operation === undefined);
+  const drift = (state.health?.drift ?? [])
+    .filter(({ part }) => part !== 'kubeadm configuration' || operation === undefined)
+    // The bindings of a tenant that waits for its isolation are missing on purpose.
+    .filter(({ part }) => part !== 'kept objects' || !awaitsIsolation(state));
   if (drift.length === 0 || (operation !== undefined && !isWaitingForWindow(state, operation))) return state;
   const has = (part: Drift['part']): boolean => drift.some((found) => found.part === part);
   const changes = drift.map(({ reason }) => reason);

@@ -2,6 +2,8 @@ import { compareDesired, describeChange } from '../../api/compare/compare-desire
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { checkSkew } from '../../api/validation/versions.ts';
+import { lackingIsolation } from '../access/isolation.ts';
+import { settleSafeguards } from './settle-safeguards.ts';
 import { pauseReasons } from '../state/pause-cluster.ts';
 import { noWayBack } from '../rollout/point-of-no-return.ts';
 import { withEarlierTemplate } from './undo-template.ts';
@@ -30,7 +32,7 @@ export function undo(state: ClusterState, request: UndoRequest, now: number): De
   const conflict = mayRoll(state, owner === undefined ? ownersIn(state.desired) : [owner]);
   if (conflict !== undefined) return conflict;
   if (owner !== undefined && findDesired(state.desired, owner) === undefined) return refuse('NotFound', noSuchOwner(state, owner));
-  const desired = withEarlierTemplate(state.desired, target.desired, owner);
+  const desired = withEarlierTemplate(state.desired, withIsolation(target.desired), owner);
   const subject = owner === undefined ? `cluster/${state.identity.name}` : describeOwner(owner);
   if (desired === undefined) return refuse('NotFound', `revision ${target.revision} has no ${subject}`);
   const changes = compareDesired(state.desired, desired);
@@ -51,6 +53,14 @@ export function undo(state: ClusterState, request: UndoRequest, now: number): De
   const setting = { verb: 'undo', desired, fields: changes.map(({ field }) => field) } as const;
   const start = { ...operationFor(request, [`back to revision ${target.revision}`, ...reasons], now), ...defined({ plan }) };
   return accept(setFields(resumed, setting, start), 'started', { reasons });
+}
+
+/** A revision of an earlier release may have tenants without their safeguards. */
+function withIsolation(earlier: DesiredCluster): DesiredCluster {
+  const lacking = Object.fromEntries(lackingIsolation(earlier).map((name) => [name, true]));
+  if (Object.keys(lacking).length === 0) return earlier;
+  const safeguards = { ...earlier.controlPlane.safeguards, ...lacking };
+  return settleSafeguards({ ...earlier, controlPlane: { ...earlier.controlPlane, safeguards } }, earlier);
 }
 
 function skewed({ name: cluster, controlPlane, machineDeployments }: DesiredCluster, owner: Owner | undefined): readonly string[] {

@@ -19,6 +19,8 @@ import type { PlanFacts } from '../holds/facts.ts';
 import { firewallFirst, planInPlace, planLogin } from './plan-in-place.ts';
 import { startAll } from './step-plan.ts';
 import { planWorkerLanes } from './worker-lanes.ts';
+import { awaitsIsolation } from '../access/isolation.ts';
+import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
 import { endpointFirst, planEndpoint, waitForEndpoint } from './plan-endpoint.ts';
@@ -144,18 +146,22 @@ function bootstrapKind(state: ClusterState, machine: Machine): StepKind {
 
 /**
  * Installs the network add-on and the manifest's resources. Without a network, no Node becomes Ready. If a set has to follow the Helm
- * releases, the step runs twice: first without it.
+ * releases, or tenants have to wait for their isolation, the step runs twice: first without them.
  */
 function installAddons(state: ClusterState): readonly LanePlan[] {
   const { addonsReady, desired, helmReleases, steps } = state;
   if (addonsReady) return [];
-  const step = { kind: 'InstallAddons', purpose: 'settings', brings: addonsHash(desired), reasons: ['the API server answers'] } as const;
-  if (desired.resourceSets?.some(({ afterCharts }) => afterCharts) !== true) return [startAll([step])];
-  if ((desired.helmReleases ?? []).every((release) => isInstalled(helmReleases, release))) {
-    return [startAll([{ ...step, reasons: ['the Helm releases are installed'] }])];
-  }
-  const isDone = steps.some((each) => each.beforeCharts === true && each.brings === step.brings && each.state === 'Done');
-  return isDone ? [] : [startAll([{ ...step, beforeCharts: true }])];
+  const followsCharts = desired.resourceSets?.some(({ afterCharts }) => afterCharts) === true;
+  const beforeCharts = followsCharts && !(desired.helmReleases ?? []).every((release) => isInstalled(helmReleases, release));
+  const withoutTenants = awaitsIsolation(state);
+  const brings = withoutTenants ? canonicalHash([addonsHash(desired), 'without tenants']) : addonsHash(desired);
+  const isDone = steps.some((each) => each.brings === brings && (each.beforeCharts === true) === beforeCharts && each.state === 'Done');
+  if (isDone && (beforeCharts || withoutTenants)) return [];
+  const reasons = [
+    followsCharts && !beforeCharts ? 'the Helm releases are installed' : 'the API server answers',
+    ...(withoutTenants ? ['tenants get their rights later, when all Machines have the new safeguards'] : []),
+  ];
+  return [startAll([{ kind: 'InstallAddons', purpose: 'settings', brings, reasons, ...(beforeCharts && { beforeCharts }) }])];
 }
 
 /** Plans the changes that need no new Machine: uncordons, the upgrade of the add-ons, and labels and taints of Nodes. */

@@ -9,12 +9,12 @@ import { plannedId } from '../steps/step-kinds.ts';
  * as much. A step that was Blocked always gets a child workflow, which can wait out an outage.
  */
 export function isOneActivity(state: ClusterState, planned: PlannedStep): boolean {
-  const { identity, desired, machines, steps } = state;
+  const { identity, desired, machines, steps, earlierSets } = state;
   const { kind, machine: name } = planned;
   const id = plannedId(identity.name, planned);
   if (steps.some((step) => step.id === id && step.state === 'Blocked')) return false;
   if (kind === 'EnsureInfrastructure') return true;
-  if (kind === 'InstallAddons') return desired.networkAddon === undefined && (desired.resourceSets ?? []).length === 0;
+  if (kind === 'InstallAddons') return desired.networkAddon === undefined && (desired.resourceSets ?? earlierSets ?? []).length === 0;
   const machine = kind === 'ProvisionMachine' ? machines.find((candidate) => candidate.name === name) : undefined;
   if (machine !== undefined && abilitiesOf(machine.infrastructure).lacksSoftware === true) return false;
   // Steps that load images, or copy them from other Machines, have several phases and need their own

@@ -10,9 +10,11 @@ export type CheckedBackup = Restorable & {
   readonly bytes: number;
   /** IDs of newer backups that were skipped, because they are damaged or, for an adoption, need another key. */
   readonly passedOver?: readonly string[];
+  /** Lines on the access that the backup has, and that stays ended because a newer manifest lacks it. */
+  readonly endedAccess?: readonly string[];
 };
 
-export function toRestorable({ bytes: _bytes, passedOver: _passedOver, ...backup }: CheckedBackup) {
+export function toRestorable({ bytes: _bytes, passedOver: _passedOver, endedAccess: _endedAccess, ...backup }: CheckedBackup) {
   return backup;
 }
 

@@ -103,6 +103,8 @@ type OfCluster =
   | 'new endpoint'
   | 'former endpoint'
   | 'network add-on'
+  | 'former access'
+  | 'former access of workloads'
   | 'Pod network'
   | 'helm upgrade --install'
   | 'helm uninstall'

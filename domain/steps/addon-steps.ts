@@ -17,11 +17,15 @@ export const installAddonsStep = defineStep({
   onMachine: 'nothing',
   disturbs: 'nothing',
   destroys: 'nothing',
-  skippable: ['network add-on', 'ClusterResourceSet *'],
+  skippable: ['former access', 'former access of workloads', 'network add-on', 'ClusterResourceSet *'],
   inPlan: 'listed',
   takes: { minutes: 1 },
   sees: 'control planes',
-  input: ({ earlierSets = [] }, { beforeCharts }) => ({ beforeCharts: beforeCharts === true, earlierSets }),
+  input: ({ desired, earlierSets = [] }, { beforeCharts, brings = addonsHash(desired) }) => ({
+    beforeCharts: beforeCharts === true,
+    earlierSets,
+    ...(brings !== addonsHash(desired) && { withoutTenants: true as const }),
+  }),
   record: {
     done(state, step, { hasWorkloads }: AddonsResult) {
       const { earlierSets, ...rest } = recordAwaitedSets(state, step, hasWorkloads === true);

@@ -8,7 +8,9 @@ export const issuedSchema = exactly<IssuedKubeconfig>()(
   z.object({
     ...caller,
     id: z.string().regex(KUBECONFIG_ID),
-    grant: z.union([z.enum(['admin', 'none']), z.object({ tenant: z.string() })]),
+    grant: z.union([z.enum(['admin', 'none', 'backup']), z.object({ tenant: z.string() })]),
+    impersonates: z.literal(true).exactOptional(),
+    fetchedBy: z.string().exactOptional(),
     user: z.string(),
     groups: lines,
     issuedAt: z.number(),

@@ -2,10 +2,11 @@ import { execFile } from 'node:child_process';
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { firstCertificate } from '../../activities/pki/certificate-authority.ts';
+import { requireServer } from '../../cli/local/temporal-programs.ts';
 import { toolPath } from '../../config/tool-paths.mjs';
 import { docker, readInside } from '../e2e/harness/docker.ts';
 import { writeManifest } from '../e2e/harness/manifest.ts';
@@ -16,6 +17,7 @@ import { getMachines } from '../e2e/harness/views.ts';
 import { certify, confidential, logIn, startIdentityProvider } from './identity-provider.ts';
 
 // These tests run in order on one cluster with a single Machine.
+beforeAll(requireServer, 40 * 60_000);
 const installed = useInstallation('access');
 const MINUTE = 60_000;
 let cluster = '';
@@ -50,12 +52,14 @@ async function listed(name: string) {
   return item.parse(items.find(({ reason }) => reason === name));
 }
 
+const backUp = async () => /\d{8}-\d{6}-[0-9a-f]{6}/.exec((await installed().run(['backup', 'create', cluster])).stderr)?.[0] ?? '';
 const revoke = async (name: string) => installed().run(['access', 'revoke', cluster, (await listed(name)).id]);
 
-/** Writes the manifest with the tenant "red", and with a ClusterLogin if `login` is given. */
-async function manifest(login?: object): Promise<string> {
+/** Writes the manifest with the tenant "red" and those of `others`, and with a ClusterLogin if `login` is given. */
+async function manifest(login?: object, others: readonly (readonly string[])[] = []): Promise<string> {
   const file = await writeManifest(installed(), { cluster, workers: 0 });
   await appendFile(file, await slipway('generate', 'tenant', 'red', '--cluster', cluster, '--admin-group', 'oidc:team-red'));
+  for (const tenant of others) await appendFile(file, await slipway('generate', 'tenant', ...tenant, '--cluster', cluster));
   if (login === undefined) return file;
   const { issuerURL, certificateAuthority } = provider ?? {};
   const spec = {
@@ -110,7 +114,71 @@ test("a revoked kubeconfig of an administrator or a tenant's admin loses its rig
   expect([await readsSecrets('admin'), await readsSecrets('tenant', 'red')]).toEqual(['yes', 'yes']);
   const table = await slipway('access', 'list', cluster);
   note(table);
-  expect(table).toMatch(/ tenant red +ann +\S+@\S+ .* UTC +Active +tenant\n.* admin .* Revoked +leaver\n/);
+  expect(table).toMatch(/ tenant red +ann +owner \(\S+@\S+\) .* UTC +Active +tenant\n.* admin .* Revoked +leaver\n/);
+});
+
+test('a kubeconfig for a user has the rights that the owner binds to its names, and loses them when it is revoked', async () => {
+  await issue('ada', '--user', 'ada', '--group', 'readers');
+  await issue('ada again', '--user', 'ada');
+  expect([await whoami('ada'), await readsSecrets('ada')]).toEqual(['ada ["readers","system:authenticated"]', 'forbidden']);
+  await kubectl('admin', 'create', 'rolebinding', 'ada', '-n', 'kube-system', '--clusterrole=admin', '--user=ada');
+  await kubectl('admin', 'create', 'rolebinding', 'readers', '-n', 'default', '--clusterrole=admin', '--group=readers');
+  const reads = async (name: string) => [await readsSecrets(name), await readsSecrets(name, 'default')];
+  expect([await reads('ada'), await reads('ada again')]).toEqual([
+    ['yes', 'yes'],
+    ['yes', 'forbidden'],
+  ]);
+  expect(await kubectl('ada again', 'get', 'secrets', '--as=ada', '--as-group=readers')).toContain('cannot impersonate');
+  expect((await revoke('ada')).code).toBe(0);
+  expect([await reads('ada'), await reads('ada again')]).toEqual([
+    ['forbidden', 'forbidden'],
+    ['yes', 'forbidden'],
+  ]);
+});
+
+test('a user who is removed loses the kubeconfigs that she has fetched, also that of an open backup', async () => {
+  await slipway('user', 'add', 'anna', '-f', fileOf('anna.toml'));
+  const env = { SLIPWAY_HOME: fileOf('anna'), TEMPORAL_CONFIG_FILE: fileOf('anna.toml') };
+  await installed().succeed(['get', 'kubeconfig', cluster, '-f', fileOf('of anna')], { env });
+  await slipway('backup', 'create', cluster);
+  await installed().succeed(['backup', 'open', cluster, '-f', fileOf('backup of anna')], { env });
+  expect([await readsSecrets('of anna'), await readsSecrets('backup of anna')]).toEqual(['yes', 'yes']);
+  note(await slipway('access', 'list', cluster));
+  await slipway('user', 'remove', 'anna');
+  expect([await readsSecrets('of anna'), await readsSecrets('admin')]).toEqual(['forbidden', 'yes']);
+  await expect(readsSecrets('backup of anna')).rejects.toThrow('refused');
+});
+
+/** Returns whether members of the groups "one" and "two", and the kubeconfig "blue", can read the Secrets of the tenant "blue". */
+async function readersOfBlue(): Promise<readonly boolean[]> {
+  const asks = ['one', 'two'].map((group) =>
+    kubectl('admin', 'auth', 'can-i', 'get', 'secrets', '-n', 'blue', '--as=x', `--as-group=${group}`),
+  );
+  return [...(await Promise.all(asks)).map((answer) => answer === 'yes\n'), (await readsSecrets('blue', 'blue')) === 'yes'];
+}
+
+test('what leaves a tenant or the manifest loses its access and keeps its data, also in a recovery from before that', async () => {
+  const apply = async (...others: readonly (readonly string[])[]) =>
+    installed().run(['apply', '-f', await manifest(undefined, others), '--yes']);
+  await apply(['blue', '--admin-group', 'one', '--admin-group', 'two']);
+  await issue('blue', '--tenant', 'blue', '--user', 'bea');
+  await kubectl('blue', 'create', 'secret', 'generic', 'data', '-n', 'blue');
+  expect(await readersOfBlue()).toEqual([true, true, true]);
+  const id = await backUp();
+  await apply(['blue', '--admin-group', 'two']);
+  expect(await readersOfBlue()).toEqual([false, true, true]);
+  const { code, stdout, stderr } = await apply();
+  note(stdout + stderr);
+  expect([code, stdout + stderr]).toEqual([0, expect.stringContaining('tenant blue leaves')]);
+  expect([await readersOfBlue(), (await listed('blue')).state]).toEqual([[false, false, false], 'Revoked']);
+
+  await slipway('recover', `cluster/${cluster}`, '--backup', id, '--yes');
+  note(installed().transcript.at(-1)?.stderr ?? '');
+  expect(await readersOfBlue()).toEqual([false, false, false]);
+  const left = await kubectl('admin', 'get', 'secrets,networkpolicies,resourcequotas', '-n', 'blue', '-o', 'name');
+  expect(left).toBe('secret/data\nnetworkpolicy.networking.k8s.io/tenant\nresourcequota/tenant\n');
+  await apply(['blue', '--admin-group', 'one']);
+  expect(await readersOfBlue()).toEqual([true, false, false]);
 });
 
 test('a revocation while the API server does not answer reports no success, and is completed later', async () => {
@@ -182,11 +250,11 @@ test('a control plane that joins later has the login', async () => {
 
 test('after a recovery from an older backup, revoked kubeconfigs stay revoked, and newer ones and the login work', async () => {
   await issue('older');
-  await slipway('backup', 'create', cluster);
+  const id = await backUp();
   await issue('newer');
   await issue('newer tenant', '--tenant', 'red');
   expect([(await revoke('older')).code, (await revoke('tenant')).code]).toEqual([0, 0]);
-  await slipway('recover', `cluster/${cluster}`, '--yes');
+  await slipway('recover', `cluster/${cluster}`, '--backup', id, '--yes');
   expect([await readsSecrets('older'), await readsSecrets('tenant', 'red')]).toEqual(['forbidden', 'forbidden']);
   expect([await readsSecrets('newer'), await readsSecrets('newer tenant', 'red')]).toEqual(['yes', 'yes']);
   await untilLoggedIn();
@@ -202,7 +270,7 @@ test('without the ClusterLogin, tokens are refused and the Machine stays', async
 test("emptying kubeadm's binding locks out an earlier release's kubeconfig, but Slipway too", async () => {
   // Earlier releases issued certificates with exactly these names.
   await issue('earlier', '--user', 'kubernetes-admin', '--group', 'kubeadm:cluster-admins');
-  expect([await readsSecrets('earlier'), (await revoke('earlier')).code]).toEqual(['yes', 13]);
+  expect(await readsSecrets('earlier')).toBe('yes');
   const binding = ['clusterrolebinding', 'kubeadm:cluster-admins'];
   await kubectl('admin', 'patch', ...binding, '-p', '{"subjects":null}');
   expect([await readsSecrets('earlier'), await readsSecrets('admin')]).toEqual(['forbidden', 'yes']);

@@ -200,6 +200,7 @@ function hostActivities(act: Act): FakedHostActivities {
     publishAuthorities: async () => undefined,
     configureLogin: async () => ({ left: [] }),
     restoreKubeconfigs: async () => undefined,
+    withdrawAccess: async () => undefined,
     decideAutoscaling: async () => ({ changes: [] }),
     confirmRemovals: async ({ changes }) => ({ changes }),
     simulateAutoscaling: async () => ({
@@ -333,14 +334,16 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
       await act('observePlanFacts');
       return world.facts?.(machines) ?? healthyFacts(machines);
     },
-    issueKubeconfig: async () => ({ ...(await sealed('issueKubeconfig')()), grant: 'none' }),
+    issueKubeconfig: sealed('issueKubeconfig'),
     issueMachineAccess: sealed('issueMachineAccess'),
     listKubeconfigs: async () => [],
     sealOidcKubeconfig: async () => '',
     renderOidcKubeconfig: async () => '',
     readSoftware: async () => ({}),
     revokeKubeconfig: async () => Promise.reject(new Error('the fake world has no kubeconfigs')),
+    revokeKubeconfigsOf: async () => [],
     syncKubeconfig: async () => ({}),
+    previewEndedAccess: async () => [],
     readMachineLogs: sealed('readMachineLogs'),
     observeCluster: async () => {
       await act('observeCluster');

@@ -60,6 +60,7 @@ export const requestKinds = {
   reportBackups: 'read',
   requestDeletion: 'change',
   revokeKubeconfig: 'change',
+  revokeKubeconfigsOf: 'change',
   rotateBackupKey: 'change',
   savePools: 'change',
   saveProbes: 'change',

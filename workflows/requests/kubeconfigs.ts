@@ -10,14 +10,23 @@ const activities = proxyActivities<Activities>(interactive);
 /** Issues a kubeconfig, also while the API server is away. `pending` then says why it has no rights yet. */
 export async function issueKubeconfig(request: Omit<Input<'issueKubeconfig'>, 'id'>) {
   const id = uuid4().slice(-12);
-  const { sealed, grant } = await activities.issueKubeconfig({ ...request, id });
-  return { sealed, id, ...(grant === 'none' ? {} : await trySync({ cluster: request.cluster, id })) };
+  const { sealed } = await activities.issueKubeconfig({ ...request, id });
+  return { sealed, id, ...(await trySync({ cluster: request.cluster, id })) };
 }
 
 /** Revokes a kubeconfig. `pending` says why it still has its rights. */
 export async function revokeKubeconfig(request: Input<'revokeKubeconfig'>) {
   const issued = await activities.revokeKubeconfig(request);
   return { issued, ...(await trySync({ cluster: request.cluster, id: request.id })) };
+}
+
+/** Revokes what a removed user has fetched. Returns a result for each cluster concerned, whose `pending` says why rights may be left. */
+export async function revokeKubeconfigsOf(removal: Input<'revokeKubeconfigsOf'>) {
+  const results = (await activities.revokeKubeconfigsOf(removal)).map(async ({ cluster, ids, left }) => {
+    const answers = await Promise.all(ids.map((id) => trySync({ cluster, id })));
+    return { cluster: cluster.identity.name, ids, left, ...answers.find(({ pending }) => pending !== undefined) };
+  });
+  return Promise.all(results);
 }
 
 /** Does not fail if the cluster's provider host has no worker, because the store has the change and the health watch completes it. */

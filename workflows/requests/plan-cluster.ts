@@ -28,6 +28,7 @@ import type { PlanInput } from '../contracts/request-contracts.ts';
 import { warnOfContinuedCancels } from '../../domain/rollout/continued-cancels.ts';
 import { withReleases } from './preview-releases.ts';
 import { warnOfFirewall } from '../../domain/rollout/firewall-change.ts';
+import { addonsHash } from '../../domain/rollout/published.ts';
 import { warnOfMove } from '../../domain/rollout/endpoint-move.ts';
 import type { createRiskActivities } from '../../activities/entry/risk-activities.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
@@ -45,7 +46,7 @@ import { listRequirements, podTrafficOf } from '../../domain/hosts/pod-encryptio
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
-const { findRisks } = proxyActivities<ReturnType<typeof createRiskActivities>>(interactive);
+const { findRisks, previewEndedAccess } = proxyActivities<ReturnType<typeof createRiskActivities>>(interactive);
 const { previewHosts } = proxyActivities<ReturnType<typeof createInventoryActivities>>(interactive);
 const { previewManifest } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...interactive, startToCloseTimeout: '5 minutes' });
 const { checkEncryptionChange } = proxyActivities<ReturnType<typeof createPlanActivities>>(once);
@@ -68,6 +69,7 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
   const warnings = [
     ...(plan.warnings ?? []),
     ...rules.warnings,
+    ...(state !== undefined && decision.action === 'accept' ? await lookForEndedAccess(input, state, decision.state) : []),
     ...(state !== undefined && decision.action === 'accept' ? warnOfChange(state, decision.state) : []),
     ...(decision.action === 'accept' && decision.answer.result === 'started' ? warnOfFirewall(state?.desired, decision.state) : []),
     ...(state?.health?.expiring?.certificates ?? []).map(describeEnd),
@@ -255,6 +257,15 @@ async function lookForDrift(state: ClusterState): Promise<readonly Drift[]> {
   if (allocation === undefined) return [];
   const [facts, ofNodes] = await Promise.all([look(state), findNodeDrift({ cluster, allocation, desired, machines })]);
   return [...findDrift(state, facts), ...ofNodes];
+}
+
+async function lookForEndedAccess(input: PlanInput, { desired: current }: ClusterState, state: ClusterState): Promise<readonly string[]> {
+  const { resourceSets: before } = current;
+  // A recovery keeps what workloads need, and its backup says what it withdraws.
+  if (before === undefined || input.command === 'recover' || addonsHash(current) === addonsHash(state.desired)) return [];
+  // Takes an apply's sets from the request, because the store does not have their objects yet.
+  const { resourceSets: after = [] } = input.command === 'apply' ? input.request.desired : state.desired;
+  return previewEndedAccess({ before, after });
 }
 
 async function lookForRisks(before: ClusterState, state: ClusterState, { steps }: ClusterPlan): Promise<readonly string[]> {

@@ -11,6 +11,7 @@ import { running } from '../../unit/domain/recovery/recoveries.ts';
 import { openTestStore } from '../store/open-store.ts';
 import { etcdSnapshot, sampleObject, streamOf, wholeParts } from './sample-backup.ts';
 import { createBackupCopies } from '../../../activities/store/backup-copies.ts';
+import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import { createDrillRecords } from '../../../activities/store/drill-records.ts';
 
 export const demo = { installation: 'test', name: 'demo', uid: 'uid-demo' };
@@ -45,7 +46,8 @@ export async function openBackups() {
     copies: createBackupCopies(store),
     drills: createDrillRecords(store),
     now,
-    records: { findByName: async () => undefined },
+    records: { findByName: async () => undefined, load: async () => undefined },
+    secrets: createClusterSecrets({ store, box }),
     clusters: { find: async () => running(1, 0) },
   };
   return {

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { KubeConfig } from '@kubernetes/client-node';
 import { describe, expect, it, vi } from 'vitest';
+import { parse } from 'yaml';
 import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
 import { createKubeconfigActivities } from '../../../activities/entry/kubeconfig-activities.ts';
 import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
@@ -20,7 +21,12 @@ const activities = createKubeconfigActivities({
   now: () => now,
   secrets: { resolveSecret: async (ref) => `text-of-${ref}` },
   box: { unseal: () => new Uint8Array() },
-  kubeconfigs: { add: added, list: unused, markWithdrawn: unused, forget: unused },
+  kubeconfigs: { add: added, list: unused, listClusters: unused, markWithdrawn: unused, forget: unused },
+  records: { load: unused },
+  marks: { list: unused, add: unused },
+  backUpRevocation: unused,
+  grantHistory: async () => [],
+  findRequester: async () => ({ at: now, user: 'anna' }),
   workload: { readObjects: unused, deliver: unused, deleteObject: unused },
   credentials: createCredentials({ secrets: { loadPki: () => pki }, now: () => now }),
 });
@@ -64,27 +70,28 @@ describe('issuing a kubeconfig', () => {
     expect(text).toContain('uid: uid-demo');
   });
 
-  it('a kubeconfig for a user with groups is valid for a day', async () => {
-    const { summary } = await issue({ identity: { user: 'ada', groups: ['viewers', 'team:blue'] } });
+  it('a kubeconfig for a user with groups is valid for a day, and has their names only by impersonation', async () => {
+    const { summary, text } = await issue({ identity: { user: 'ada', groups: ['no', 'team:blue'] } });
+    expect(parse(text, { version: '1.1' })).toMatchObject({ users: [{ user: { as: 'ada', 'as-groups': ['no', 'team:blue'] } }] });
     const names = ['ada@slipway-demo', 'slipway-demo', 'ada@slipway-demo'];
-    expect(summary).toEqual({ names, server, subject: ['O=viewers', 'O=team:blue', 'CN=ada'], hours: 24 });
+    expect(summary).toEqual({ names, server, subject: [`CN=${own}`], hours: 24 });
   });
 
   it("a tenant's kubeconfig has a subject of its own instead of the tenant's group", async () => {
     expect((await issue({ tenant: 'red' })).summary).toMatchObject({ subject: [`CN=${own}`], hours: 24 });
-    expect((await issue({ tenant: 'red', identity: { user: 'ann', groups: [] } })).summary.subject).toEqual([`O=${own}`, 'CN=ann']);
+    expect((await issue({ tenant: 'red', identity: { user: 'ann', groups: [] } })).summary.subject).toEqual([`O=${own}`, `CN=${own}`]);
   });
 
   it('the store gets who has asked, why and until when, but no key', async () => {
     await issue({ actor: 'ada@laptop', reason: 'on call', ttlMs: HOUR });
     const caller = { schemaVersion: 1, actor: 'ada@laptop', reason: 'on call' };
-    const issued = { ...caller, id, grant: 'admin', user: own, groups: [], issuedAt: now, expiresAt: now + HOUR };
+    const issued = { ...caller, id, grant: 'admin', fetchedBy: 'anna', user: own, groups: [], issuedAt: now, expiresAt: now + HOUR };
     expect(added).toHaveBeenLastCalledWith('uid-demo', { issued });
   });
 
   it('an issued kubeconfig has the requested lifetime', async () => {
     expect((await issue({ ttlMs: HOUR })).summary.hours).toBe(1);
-    expect((await issue({ identity: { user: 'ada', groups: [] }, ttlMs: HOUR })).summary).toMatchObject({ subject: ['CN=ada'], hours: 1 });
+    expect((await issue({ identity: { user: 'ada', groups: [] }, ttlMs: HOUR })).summary).toMatchObject({ hours: 1 });
   });
 
   it('the worker returns an issued kubeconfig encrypted, so that nothing in between can read its key', async () => {

@@ -42,6 +42,7 @@ const unrecorded = [
   'removeEtcdMember',
   'requestDeletion',
   'revokeKubeconfig',
+  'revokeKubeconfigsOf',
   'rotateKeys',
   'startScheduledPatch',
   'tryPool',

@@ -21,7 +21,10 @@ test('the load balancer is read in two successive checks before it is left alone
     now: () => now,
     provider: { endpoint: { listBackends: nothing } },
     secrets: { resolveSecret: async () => '' },
-    kubeconfigs: { list: nothing, add: done, markWithdrawn: done, forget: done },
+    kubeconfigs: { list: nothing, add: done, listClusters: nothing, markWithdrawn: done, forget: done },
+    marks: { list: async () => new Set(), add: done },
+    grantHistory: nothing,
+    backUpRevocation: done,
     workload: {
       hasNetworkAddon: async () => true,
       hasKubeadmConfig: async () => true,

@@ -1,9 +1,12 @@
+import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { syncKubeconfigs, type KubeconfigSyncDeps } from '../../../activities/kubernetes/sync-kubeconfigs.ts';
+import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
+import { createRevocationMarks } from '../../../activities/backup/revocation-marks.ts';
+import { syncAccess, type KubeconfigSyncDeps } from '../../../activities/kubernetes/sync-access.ts';
 import { createIssuedKubeconfigs } from '../../../activities/store/issued-kubeconfigs.ts';
 import { selects } from '../../../api/label-selector.ts';
 import type { IssuedKubeconfig } from '../../../domain/access/issued-kubeconfig.ts';
-import type { Binding } from '../../../domain/access/kubeconfig-bindings.ts';
+import type { Binding } from '../../../domain/access/binding.ts';
 import { openTestStore } from '../store/open-store.ts';
 
 const uid = 'uid-1';
@@ -13,12 +16,20 @@ const revoked = { ...caller, at: 5 };
 const issue = (id: string, grant: IssuedKubeconfig['grant'] = 'admin') => ({
   issued: { ...caller, id, grant, user: `slipway:kubeconfig:${id}`, groups: [], issuedAt: id === first ? 1 : 2, expiresAt: 100 },
 });
-const placeOf = ({ metadata }: { readonly metadata: { readonly name: string; readonly namespace?: unknown } }) =>
-  JSON.stringify([metadata.namespace, metadata.name]);
+const placeOf = ({
+  kind,
+  metadata,
+}: {
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly namespace?: unknown };
+}) => JSON.stringify([kind, metadata.namespace, metadata.name]);
 
 /** Returns a store, and a function that syncs it with the bindings of a cluster and returns who has which role by Slipway's bindings. */
-async function connect(cluster: Map<string, Binding>) {
-  const { store } = await openTestStore();
+async function connect(cluster: Map<string, Binding>, sharedBackups?: string) {
+  const { store, folder } = await openTestStore();
+  const backups = sharedBackups ?? join(folder, 'backups');
+  const marks = createRevocationMarks(createDirectoryDestination({ path: backups, create: true }), () => 10);
+  const backUpRevocation = vi.fn<KubeconfigSyncDeps['backUpRevocation']>();
   const kubeconfigs = createIssuedKubeconfigs(store);
   const workload: KubeconfigSyncDeps['workload'] = {
     readObjects: async (_access, { kind, selector = {} }, { onPage }) =>
@@ -31,14 +42,18 @@ async function connect(cluster: Map<string, Binding>) {
     },
     deleteObject: async (_access, object) => void cluster.delete(placeOf(object)),
   };
-  const sync = async ({ now = 10, ...request }: { now?: number; id?: string; isClone?: boolean } = {}) => {
+  const sync = async ({ now = 10, ...request }: { now?: number; id?: string; restored?: 'own' } = {}) => {
     const access = { clusterUid: uid, server: '' };
-    await syncKubeconfigs({ workload, kubeconfigs, now: () => now }, { access, ...request }, new AbortController().signal);
+    await syncAccess(
+      { workload, kubeconfigs, marks, backUpRevocation, grantHistory: async () => [], now: () => now },
+      { access, ...request },
+      new AbortController().signal,
+    );
     return [...cluster.values()]
-      .flatMap(({ subjects, roleRef }) => subjects.map(({ name }) => `${name.replace('slipway:kubeconfig:', '')} ${roleRef.name}`))
+      .flatMap(({ subjects = [], roleRef }) => subjects.map(({ name }) => `${name.replace('slipway:kubeconfig:', '')} ${roleRef.name}`))
       .filter((line) => !/^slipway:tenant|basic-user/.test(line));
   };
-  return { store, kubeconfigs, workload, sync };
+  return { store, kubeconfigs, workload, backups, marks, backUpRevocation, sync };
 }
 
 const tenantBinding = (role: string): Binding => ({
@@ -69,13 +84,52 @@ test('a record on a binding of a smaller role is not believed', async () => {
   expect([await own.sync(), await own.kubeconfigs.list(uid)]).toEqual([[], []]);
 });
 
+const named = { issued: { ...issue(first, 'none').issued, user: 'ada', impersonates: true } } as const;
+
+test('a record that may impersonate is believed only with the role that it stands for', async () => {
+  const cluster = new Map<string, Binding>();
+  const other = await connect(cluster);
+  await other.kubeconfigs.add(uid, named);
+  const granted = await other.sync();
+  expect([granted.length, await (await connect(cluster)).sync()]).toEqual([1, granted]);
+  for (const object of cluster.values()) if ('rules' in object) object.rules = [];
+  expect(await (await connect(cluster)).sync()).toEqual([]);
+});
+
+test('a revocation is backed up once, and outlasts the store and a restore of the cluster from before it', async () => {
+  const cluster = new Map<string, Binding>();
+  const lost = await connect(cluster);
+  for (const record of [named, issue(second)]) await lost.kubeconfigs.add(uid, record);
+  await lost.sync();
+  const snapshot = new Map(cluster);
+  await lost.kubeconfigs.add(uid, { ...named, revoked });
+  expect([await lost.sync(), await lost.sync()]).toEqual([[`${second} cluster-admin`], [`${second} cluster-admin`]]);
+  expect(lost.backUpRevocation).toHaveBeenCalledOnce();
+  expect(await (await connect(snapshot, lost.backups)).sync({ restored: 'own' })).toEqual([`${second} cluster-admin`]);
+});
+
+test("a revocation does not need the backups' destination, but a restore does", async () => {
+  const { kubeconfigs, marks, sync } = await connect(new Map());
+  await kubeconfigs.add(uid, issue(first));
+  await sync();
+  for (const method of ['list', 'add'] as const) vi.spyOn(marks, method).mockRejectedValue(new Error('away'));
+  await kubeconfigs.add(uid, { ...issue(first), revoked });
+  expect(await sync()).toEqual([]);
+  await expect(sync({ restored: 'own' })).rejects.toThrow('away');
+});
+
 test('expired kubeconfigs leave nothing in store and cluster', async () => {
   const cluster = new Map([['tenant', tenantBinding('admin')]]);
   const { store, kubeconfigs, sync } = await connect(cluster);
-  for (const record of [{ ...issue(first), revoked }, issue(second, { tenant: 'red' }), issue('cccccccccccc', 'none')]) {
+  for (const record of [
+    { ...issue(first), revoked },
+    issue(second, { tenant: 'red' }),
+    issue('cccccccccccc', 'none'),
+    { issued: { ...named.issued, id: 'dddddddddddd' } },
+  ]) {
     await kubeconfigs.add(uid, record);
   }
-  expect(await sync({ now: 99 })).toEqual([`${second} admin`]);
+  expect(await sync({ now: 99 })).toEqual(['dddddddddddd slipway:kubeconfig:dddddddddddd', `${second} admin`]);
   await sync({ now: 100 });
   expect([[...cluster.keys()], await store.list('clusters/')]).toEqual([['tenant'], []]);
 });
