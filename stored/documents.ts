@@ -4,7 +4,7 @@ import { backupManifest, backupSecrets, headerSchema } from './schemas/backup.ts
 import { clusterRecord, clusterRevision } from './schemas/cluster-record.ts';
 import { clusterState } from './schemas/cluster-state.ts';
 import { fleetState } from './schemas/fleet.ts';
-import { host, hostClaim, hostKeys, hostMove, probe } from './schemas/hosts.ts';
+import { host, hostClaim, hostCommands, hostKeys, hostMove, probe } from './schemas/hosts.ts';
 import { journalEntry } from './schemas/journal.ts';
 import { backupKeySchema, keyMarkSchema, keyRingSchema, pkiSchema, sshKeySchema } from './schemas/keys.ts';
 import { kubeconfigRecordSchema } from './schemas/kubeconfigs.ts';
@@ -26,6 +26,7 @@ const definitions = {
   fleetWatched: { schema: notes.fleetWatched, key: /^fleets-watched\// },
   host: { schema: host, key: /^hosts\/[^/]+\/host\.json$/ },
   hostClaim: { schema: hostClaim, key: /^hosts\/[^/]+\/claim\.json$/ },
+  hostCommands: { schema: hostCommands, key: /^hosts\/[^/]+\/commands$/, isSecret: true },
   hostKeys: { schema: hostKeys, key: /^hosts\/[^/]+\/host-keys$/, isSecret: true },
   hostMove: { schema: hostMove, key: /^moved-hosts\// },
   probes: { schema: z.strictObject({ probes: z.array(probe) }), key: /^probes\//, isSecret: true },

@@ -65,13 +65,23 @@ export function createInventoryActivities(deps: {
       return { ...projected, ...ofPods, storedTypes: listServerTypes(await inventory.pools.list()) };
     },
 
-    /** `key` is the SSH private key for logging in to the host, and `jumpKey` that for its jump host. Both are sealed to the installation's key. */
+    /**
+     * `key` is the SSH private key for logging in to the host, and `jumpKey` that for its jump host. `commands` is JSON with
+     * its `power` and `reinstall`. All are sealed to the installation's key.
+     */
     async addHost({
       key,
       jumpKey: sealedJumpKey,
+      commands,
       trustOnFirstUse,
-      ...described
-    }: DescribedHost & { readonly key: string; readonly jumpKey?: string; readonly trustOnFirstUse: boolean }): Promise<AddedHost> {
+      ...open
+    }: DescribedHost & {
+      readonly key: string;
+      readonly jumpKey?: string;
+      readonly commands?: string;
+      readonly trustOnFirstUse: boolean;
+    }): Promise<AddedHost> {
+      const described: DescribedHost = { ...open, ...(commands && JSON.parse(readSealedText(box.unseal(commands, 'host-pool')))) };
       const privateKey = readSealedText(box.unseal(key, 'host-key'));
       const jumpKey = sealedJumpKey && readSealedText(box.unseal(sealedJumpKey, 'host-key'));
       const added = await addHost({ inventory, described, privateKey, jumpKey, trustOnFirstUse, signal: cancellationSignal(), now });

@@ -1,9 +1,9 @@
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ProvisionedPool, Provisioner } from '../../api/host-pool.ts';
+import type { ProvisionedPool } from '../../api/host-pool.ts';
 import { PROVISIONER_API_VERSION, provisionerAnswerSchemas, provisionerRefusalSchema } from '../../api/provisioner-protocol.ts';
 import type { ProvisionerAnswer, ProvisionerRefusal, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
-import { scrub } from '../../domain/secrets/scrub.ts';
+import { hideGivenSecrets, unmaskParameters } from '../../domain/secrets/given-secrets.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { parseJson } from '../store/store-json.ts';
 import { ProvisionerError } from './pool-errors.ts';
@@ -17,14 +17,17 @@ type Answer<K extends Kind> = ProvisionerAnswer<K> | (K extends 'PrepareRequest'
 export function callProvisioner<K extends Kind>(pool: ProvisionedPool, request: Request<K>, signal: AbortSignal): Promise<Answer<K>>;
 export async function callProvisioner(
   { name, provisioner }: ProvisionedPool,
-  request: { readonly kind: Kind },
+  request: { readonly kind: Kind; readonly parameters?: object },
   signal: AbortSignal,
 ): Promise<ProvisionerAnswer | ProvisionerRefusal> {
   const { kind } = request;
-  const quote = (text: string, lines: number): string => lastLines(hideSecrets(text, provisioner), lines).replaceAll('\n', ' | ');
+  const parameters = request.parameters && unmaskParameters(request.parameters, provisioner.parameters);
+  const given = { ...provisioner, inherited: process.env, parameters: [parameters, provisioner.parameters] };
+  const quote = (text: string, lines: number): string =>
+    lastLines(hideGivenSecrets(text, given).replaceAll(/[^\P{Cc}\n]/gu, ' '), lines).replaceAll('\n', ' | ');
   const { stdout, stderr, problem } = await runProgram(
     { ...provisioner, words: [...findProgram(provisioner.command), ...provisioner.args] },
-    JSON.stringify({ apiVersion: PROVISIONER_API_VERSION, pool: name, ...request }),
+    JSON.stringify({ apiVersion: PROVISIONER_API_VERSION, pool: name, ...request, parameters }),
     signal,
   );
   signal.throwIfAborted();
@@ -50,13 +53,4 @@ function findProgram(command: string): readonly string[] {
   const folder = ['hetzner', 'libvirt', 'openstack', 'proxmox'].find((name) => command === `slipway-${name}`);
   if (folder === undefined) return [command];
   return [process.execPath, fileURLToPath(new URL(`../../provisioners/${folder}/main${extname(import.meta.url)}`, import.meta.url))];
-}
-
-/** Removes secret environment values, their single lines and private keys from a provisioner's output. Replaces control characters. */
-function hideSecrets(text: string, { env }: Provisioner): string {
-  const secrets = env
-    .filter(({ isSecret }) => isSecret === true)
-    .flatMap(({ value }) => [value.trim(), ...value.split('\n').flatMap((line) => (line.trim().length < 12 ? [] : line.trim()))]);
-  const hidden = secrets.filter((secret) => secret !== '').reduce((rest, secret) => rest.replaceAll(secret, '[removed: secret]'), text);
-  return scrub(hidden).replaceAll(/[^\P{Cc}\n]/gu, ' ');
 }

@@ -1,5 +1,5 @@
 import { runProgram } from '../../config/run-program.mjs';
-import { scrub } from '../../domain/secrets/scrub.ts';
+import { hideGivenSecrets } from '../../domain/secrets/given-secrets.ts';
 import type { HostPower } from '../../api/host-pool.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import { fail, warn, type HostFinding } from '../../domain/hosts/host-finding.ts';
@@ -45,6 +45,6 @@ export async function runPower({ name, power }: Host, what: keyof HostPower, sig
   const { stdout, stderr, problem } = await runProgram(program, args, { signal, timeoutMs });
   if (problem === undefined) return stdout.toString();
   // Names only the program, because the arguments may contain a password.
-  const said = stderr.trim().slice(-500);
-  throw new HostPowerError(name, what, `${program} ${problem}${said === '' ? '' : `: ${scrub(said)}`}`);
+  const said = hideGivenSecrets(stderr, { args, inherited: process.env }).trim().slice(-500);
+  throw new HostPowerError(name, what, `${program} ${problem}${said === '' ? '' : `: ${said}`}`);
 }

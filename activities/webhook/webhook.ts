@@ -38,11 +38,11 @@ const longestWords = 300;
 export async function postToWebhook(webhook: Webhook, body: { readonly text: string }, signal: AbortSignal): Promise<void> {
   const { url, tokenFile } = webhook;
   const where = `the webhook at ${new URL(url).origin}`;
-  const token = tokenFile === undefined ? {} : { authorization: `Bearer ${await tokenOf(tokenFile)}` };
+  const token = tokenFile === undefined ? undefined : await tokenOf(tokenFile);
   const send = async (content: object): Promise<Answer> =>
     post(where, url, {
       method: 'POST',
-      headers: { 'content-type': 'application/json', ...token },
+      headers: { 'content-type': 'application/json', ...(token !== undefined && { authorization: `Bearer ${token}` }) },
       body: JSON.stringify(content),
       silenceMs: timeoutMs,
       signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
@@ -50,7 +50,7 @@ export async function postToWebhook(webhook: Webhook, body: { readonly text: str
   const first = await send(body);
   const { status, words } = first.status === 400 ? await send({ text: body.text }) : first;
   if (status >= 200 && status < 300) return;
-  const answered = `${where} answered ${status}${words === '' ? '' : `: ${withoutAddress(words, url)}`}.`;
+  const answered = `${where} answered ${status}${words === '' ? '' : `: ${withoutSecrets(words, url, token).slice(0, longestWords)}`}.`;
   if (status >= 300 && status < 500 && !passing.includes(status)) {
     throw new WebhookRefusedError(`${answered} The notice was not delivered. Check SLIPWAY_WEBHOOK_URL and the token.`);
   }
@@ -74,14 +74,14 @@ async function post(where: string, url: string, request: Request): Promise<Answe
 async function readWords(body: AsyncIterable<Uint8Array>): Promise<string> {
   const bytes = await readFirst(body, longestAnswer).catch(() => undefined);
   const text = new TextDecoder().decode(bytes).replaceAll(/\s+/g, ' ').trim();
-  return text.startsWith('<') ? '' : scrub(text).slice(0, longestWords);
+  return text.startsWith('<') ? '' : scrub(text);
 }
 
-/** Removes parts of the URL from the text, because they may be secret and some servers repeat them. */
-function withoutAddress(words: string, url: string): string {
-  const { pathname, search } = new URL(url);
-  const parts = [...pathname.split('/'), ...search.slice(1).split('&')].filter((part) => part.length >= 8);
-  return parts.reduce((text, part) => text.replaceAll(part, '…'), words);
+/** Removes the token and parts of the URL from the text, because some servers repeat them. */
+function withoutSecrets(words: string, url: string, token: string | undefined): string {
+  const { pathname, search, searchParams } = new URL(url);
+  const parts = [...pathname.split('/'), ...search.slice(1).split('&'), ...searchParams.values()].filter((part) => part.length >= 8);
+  return [...(token ? [token] : []), ...parts].reduce((text, part) => text.replaceAll(part, '…'), words);
 }
 
 /** Returns why a request has failed. undici's codes say little, and its messages never have the URL's path. */

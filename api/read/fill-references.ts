@@ -23,10 +23,11 @@ export const readNoReference: ReadReference = () => ({
   expected: 'write the value itself',
 });
 
-/** The fields that Slipway stores encrypted, except commands, whose variables belong to the Machine's shell. */
-const ENCRYPTED =
-  /^(data|stringData)\.|^spec\.(valuesTemplate|clientSecret)$|\.(files\.\d+\.content|users\.\d+\.passwd|(provisioner\.env|httpHeaders)\.\d+\.value)$/;
+/** The fields for secrets, except commands, whose variables belong to the Machine's shell. */
+const FILLED =
+  /^(data|stringData)\.|^spec\.(valuesTemplate|clientSecret)$|\.(files\.\d+\.content|users\.\d+\.passwd|(provisioner\.env|httpHeaders|extraEnvs)\.\d+\.value)$/;
 const COMMAND = /Commands\.\d+$/;
+const FOR_PROGRAM = /\.(parameters|power|reinstall|provisioner\.args)\./;
 
 /** Matches a reference with its quotes. A variable may have a default, as for clusterctl. Flatcar fills in COREOS_… on the machine. */
 const REFERENCE =
@@ -62,8 +63,13 @@ const quoteForYaml = (value: string): string =>
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
-const NOT_ENCRYPTED = notUsed(
-  'the reference stays text, because Slipway does not store this field encrypted',
+const NOT_FOR_PROGRAM: Wrong = {
+  reason: 'Forbidden',
+  message: "references are not filled in among a program's arguments and parameters",
+  expected: "write the value itself; a secret goes into the provisioner's env, or into a file that the program reads",
+};
+const NOT_FOR_SECRETS = notUsed(
+  'the reference stays text, because this field is not for secrets',
   'write the value itself, or take a secret from a Secret',
 );
 const STAYS_TEXT = notUsed(
@@ -92,8 +98,8 @@ const fillText = (text: string, field: string, { read, report, isAnnotated }: Fi
     return typeof value === 'string' ? value : '';
   };
   const whole = matches.find((match) => match[0] === text.trim() && match[0].startsWith('${'));
-  if (!ENCRYPTED.test(field)) {
-    if (whole !== undefined && !COMMAND.test(field)) report(NOT_ENCRYPTED);
+  if (!FILLED.test(field)) {
+    if (whole !== undefined && !COMMAND.test(field)) report(FOR_PROGRAM.test(field) ? NOT_FOR_PROGRAM : NOT_FOR_SECRETS);
     return text;
   }
   if (whole !== undefined) return valueOf(whole);

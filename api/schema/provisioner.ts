@@ -72,7 +72,11 @@ export const provisioner = object({
   env: list(variable, { max: LIMITS.variables, key: ({ name }) => name })
     .optional()
     .describe("Added to the worker's environment. Stored encrypted."),
-  parameters: parameters.optional().describe('Free-form settings that the program gets with each request.'),
+  parameters: parameters
+    .optional()
+    .describe(
+      'Free-form settings that the program gets with each request. They are recorded in clear text, except those that look like a secret.',
+    ),
   minMachines: machines(0).optional().meta({
     description: 'Minimum number of machines for each cluster of the pool, including idle ones.',
     default: DEFAULT_PROVISIONER.minMachines,

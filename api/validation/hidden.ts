@@ -50,7 +50,7 @@ const LOOKS_SECRET = [
 
 export const looksSecret = (text: string): boolean => LOOKS_SECRET.some((pattern) => pattern.test(text));
 
-const SECRET_WORD = /(^|[-_./])(password|passwd|passphrase|secret|token|credentials?|api-?key|access-?key|private-?key)s?($|[-_./])/i;
+const SECRET_WORD = /(^|[-_./])(password|passwd|passphrase|secret|token|credentials?|(api|access|private)[-_]?key)s?($|[-_./])/i;
 
 /** Returns whether the name of a label or argument suggests that its value is a secret. */
 export const isSecretName = (key: string): boolean => SECRET_WORD.test(key.replace(/([a-z])([A-Z])/g, '$1-$2'));

@@ -200,6 +200,7 @@ const METADATA: readonly Path[] = [['metadata'], ['spec', 'machineTemplate', 'me
 const COMPONENTS: readonly Path[] = [['apiServer'], ['controllerManager'], ['scheduler'], ['etcd', 'local']];
 const LABELS_AND_ARGUMENTS: readonly Path[] = [
   ...METADATA.flatMap((metadata) => ['labels', 'annotations'].map((field) => [...metadata, field])),
+  ['spec', 'template', 'spec', 'parameters'],
   ...COMPONENTS.flatMap((component) => ['extraArgs', 'extraEnvs'].map((field) => [...CLUSTER_CONFIGURATION, ...component, field])),
 ];
 
@@ -215,7 +216,16 @@ const INSECURE_VARIABLE: Wrong = {
   expected: 'leave it out, or use one that all readers of the cluster may know',
 };
 
+const INSECURE_PARAMETER: Wrong = {
+  reason: 'Insecure',
+  message: "looks like a secret; a template's parameters are recorded in clear text",
+  expected: "move it to the pool's provisioner, which is stored encrypted",
+};
+
 const findSecrets = (resource: Resource): readonly Warning[] =>
   [...LABELS_AND_ARGUMENTS.flatMap((path) => argumentsAt(resource.document, path)), ...listKubeletArguments(resource)]
     .filter(({ name, value }) => holdsSecret(name, value))
-    .map(({ path }) => ({ path, wrong: path.includes('extraEnvs') ? INSECURE_VARIABLE : INSECURE }));
+    .map(({ path }) => ({
+      path,
+      wrong: path.includes('extraEnvs') ? INSECURE_VARIABLE : path[3] === 'parameters' ? INSECURE_PARAMETER : INSECURE,
+    }));

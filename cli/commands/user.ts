@@ -7,6 +7,7 @@ import { localHome, prepareHome, type LocalHome } from '../../client/local/home.
 import { withHomeLock } from '../../client/local/lock.ts';
 import { readRecord } from '../../client/local/process-record.ts';
 import { loadTemporalConfig, readOwnerProfile } from '../../config/temporal-config.mjs';
+import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { TOKEN_REFRESH_MS } from '../local/closed-server.ts';
 import { issueToken, listUsers, ownUsers, renderProfile, revokeToken, type User } from '../local/credentials.ts';
@@ -58,6 +59,7 @@ async function add(name: string, { readOnly, file }: { readonly readOnly?: true;
     throw new ConflictError({ what, where: `SLIPWAY_HOME ${localHome().root}`, unchanged, next: ['slipway up --close'] });
   }
   const { namespace = 'default' } = loadTemporalConfig();
+  await keepOutOfGit(file);
   await changeUsers((home) => {
     if (listAdded(home).some((user) => user.name === name)) {
       throw new ConflictError({ what: `user ${name} exists already`, unchanged, next: [`slipway user remove ${name}`] });

@@ -6,7 +6,7 @@ export type Specification = { readonly before: Json; readonly after: Json };
 
 /** The documents that a migration converts one by one, without looking at others. */
 export type SimpleKind =
-  | `host${'' | 'Claim' | 'Keys' | 'Move'}`
+  | `host${'' | 'Claim' | 'Commands' | 'Keys' | 'Move'}`
   | `pool${'' | 'Use' | 'Wanted' | 'Listing' | 'Seen' | 'Gone'}`
   | `order${'' | 'Keys'}`
   | `autoscaler${'Input' | 'Decision'}`

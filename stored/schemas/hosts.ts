@@ -186,6 +186,11 @@ export const probe = exactly<Probe>()(
 );
 
 /** The SSH host keys for the reinstall that began at `at`. */
+export const hostCommands = objectOf<Pick<Host, 'power' | 'reinstall'>>()({
+  power: hostPower.exactOptional(),
+  reinstall: hostReinstall.exactOptional(),
+});
+
 export const hostKeys = z.strictObject({ at: z.number(), firstHostKey: sshKeySchema, hostKey: sshKeySchema });
 
 /** The new address of a host that has moved. */

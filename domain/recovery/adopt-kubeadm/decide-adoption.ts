@@ -10,6 +10,7 @@ import type { Fields } from '../../../api/generate/generated-forms.ts';
 import { isMap } from '../../../api/read/manifest-document.ts';
 import type { ManifestProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { holdsSecret } from '../../../api/validation/hidden.ts';
 import { renderDocuments } from '../../kubeadm/render-documents.ts';
 
 export type KubeadmAdoption = {
@@ -73,7 +74,7 @@ function settleManifest(documents: readonly Fields[]): SettledManifest | { reado
   for (;;) {
     const text = renderDocuments(kept);
     const parsed = parseManifest(text);
-    if (parsed.ok) return { text, desired: parsed.cluster, unsaid };
+    if (parsed.ok) return { text: renderDocuments(kept.map((each) => withReferences(each))), desired: parsed.cluster, unsaid };
     // Removes one refused setting at a time and validates again, because a removal may solve other problems and shifts list indexes.
     const problem = parsed.problems.find(({ path }) => leftOut.test(path));
     const next =
@@ -84,6 +85,18 @@ function settleManifest(documents: readonly Fields[]): SettledManifest | { reado
     unsaid.push(problem);
     kept = next;
   }
+}
+
+/** Replaces the secrets among the components' variables by references such as ${APISERVER_HTTPS_PROXY}, because a manifest goes into Git. */
+function withReferences(value: unknown, path: readonly string[] = []): unknown {
+  if (Array.isArray(value)) return value.map((item) => withReferences(item, path));
+  if (!isMap(value)) return value;
+  const { name, value: text } = value;
+  if (path.at(-1) === 'extraEnvs' && typeof name === 'string' && typeof text === 'string' && holdsSecret(name, text)) {
+    const component = path[path.indexOf('clusterConfiguration') + 1];
+    return { ...value, value: `\${${`${component}_${name}`.replaceAll(/\W/g, '_').toUpperCase()}}` };
+  }
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withReferences(inner, [...path, key])]));
 }
 
 /** Splits a path such as "spec.a[2].name" into its parts. */

@@ -59,8 +59,9 @@ describe.for(['with', 'without'])('%s git installed', (how) => {
   test('refuses a tracked file, also if it is ignored or behind a link', async () => {
     writeFileSync(join(repository, '.gitignore'), 'tracked\n');
     symlinkSync(join(repository, 'tracked'), join(outside, 'link'));
-    for (const path of [join(repository, 'tracked'), join(outside, 'link')])
+    for (const path of [join(repository, 'tracked'), join(outside, 'link')]) {
       await expect(keepOutOfGit(path)).rejects.toThrow('Git tracks it');
+    }
   });
 
   test("keeps the user's last pattern, which has no line end", async () => {

@@ -162,7 +162,8 @@ test.for([
   ['Secret', 'stringData.a', 'Bearer ${API_TOKEN}', '', undefined, 'Not used'],
   ['Secret', 'stringData.a', delivered('ConfigMap', '${A}'), '', undefined, 'Not used'],
   ['HelmChartProxy', 'spec.valuesTemplate', 'password: ${A}', '', undefined, 'Not used'],
-  ['SSHHostPool', 'spec.provisioner.parameters.key', '${A}', '', undefined, 'Not used'],
+  ['Cluster', 'metadata.annotations.a', '${A}', '', undefined, 'Not used'],
+  ['SSHHostPool', 'spec.provisioner.parameters.key', '${A}', '', undefined, 'Forbidden'],
   ['HelmChartProxy', 'spec.valuesTemplate', 'url: "a://b:${A}@c"', 'true', undefined, 'Invalid value'],
   ['Secret', 'stringData.a', 'a', 'yes', undefined, 'Unsupported value'],
 ] as const)('%s %s with %j and the annotation %j becomes %j, and reports %j', ([kind, path, text, mode, filled = text, said]) => {
