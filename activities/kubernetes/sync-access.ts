@@ -50,6 +50,8 @@ function readRecord(binding: Binding, roles: readonly Role[]): KubeconfigRecord 
 }
 
 const isOfTenant = ({ issued }: KubeconfigRecord): boolean => typeof issued.grant !== 'string';
+const isRevoking = ({ issued, revoked, isWithdrawn }: KubeconfigRecord): boolean =>
+  revoked !== undefined && isWithdrawn !== true && issued.grant !== 'backup';
 
 function createReader({ workload }: KubeconfigSyncDeps, access: ApiAccess, signal: AbortSignal) {
   const read = async <T>(schema: z.ZodType<T>, kind: string, selector?: LabelSelector): Promise<readonly T[]> => {
@@ -69,7 +71,10 @@ export async function syncAccess(deps: KubeconfigSyncDeps, request: Request, sig
   const [withdrawal] = await Promise.allSettled([request.id === undefined && withdrawGrants(deps, request, signal)]);
   const hasRevoked = await syncKubeconfigs(deps, request, signal);
   if (withdrawal.status === 'rejected') throw withdrawal.reason;
-  if (withdrawal.value || hasRevoked) await deps.backUpRevocation(request.access.clusterUid);
+  const uid = request.access.clusterUid;
+  // Of several revocations, only the last starts a backup.
+  const isLast = hasRevoked && !(await deps.kubeconfigs.list(uid)).some(isRevoking);
+  if (withdrawal.value || isLast) await deps.backUpRevocation(uid);
 }
 
 /** Takes the grants that have left the ClusterResourceSets out of the cluster's bindings. Returns true if there were any. */
@@ -110,9 +115,7 @@ async function syncKubeconfigs(deps: KubeconfigSyncDeps, { access, id, restored 
   // Reads the store after the cluster, so that it has the record of each binding that another worker has just made.
   const known = new Map((await kubeconfigs.list(uid, id)).map((record) => [record.issued.id, record]));
   const news = copies.filter(({ issued, revoked }) => !known.has(issued.id) || (revoked && !known.get(issued.id)?.revoked));
-  // Only a restore fails without the marks. Otherwise the backups' destination would hold up every revocation while it is away.
-  const listing = id === undefined && known.size + news.length > 0 ? marks.list({ isFresh: restored !== undefined }) : undefined;
-  const marked = await (restored === undefined ? listing?.catch(() => undefined) : listing);
+  const marked = id === undefined && known.size + news.length > 0 ? await marks.list({ isFresh: restored !== undefined }) : undefined;
   const onlyMarked = [...known.values(), ...news].filter(({ issued, revoked }) => !revoked && marked?.has(issued.id));
   const byMark = { schemaVersion: 1, actor: 'unknown', reason: 'it is marked as revoked beside the backups', at: now() } as const;
   const added = [...news.filter(({ revoked }) => revoked), ...onlyMarked.map(({ issued }) => ({ issued, revoked: byMark })), ...news];
@@ -126,14 +129,13 @@ async function syncKubeconfigs(deps: KubeconfigSyncDeps, { access, id, restored 
   if (overwrite.length > 0) await workload.deliver(access, { objects: overwrite, strategy: 'Reconcile' }, signal);
   // RoleBindings come first in `found`. They are deleted first, because the ClusterRoleBinding is what tells a retry to look for them.
   for (const object of remove) await workload.deleteObject(access, object, signal);
-  const revoked = valid.filter((record) => record.revoked !== undefined);
-  for (const record of revoked.filter(({ isWithdrawn }) => isWithdrawn !== true)) await kubeconfigs.markWithdrawn(uid, record);
+  const revoked = valid.filter((record) => record.revoked !== undefined && record.issued.grant !== 'backup');
+  for (const record of revoked.filter(isRevoking)) await kubeconfigs.markWithdrawn(uid, record);
   for (const record of stored.filter((each) => !valid.includes(each))) await kubeconfigs.forget(uid, record.issued.id);
   if (create.length > 0) await workload.deliver(access, { objects: create, strategy: 'ApplyOnce' }, signal);
 
   if (id === undefined) {
-    // The next sync adds a mark that could not be written.
-    await Promise.allSettled(revoked.map(({ issued }) => marks.add(issued)));
+    for (const { issued } of revoked) await marks.add(issued);
     return overwrite.length > 0;
   }
   // An API server authorizes from its own cache, which can be seconds behind etcd, but it catches up before it answers a list.

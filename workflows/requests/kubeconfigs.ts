@@ -23,8 +23,9 @@ export async function revokeKubeconfig(request: Input<'revokeKubeconfig'>) {
 /** Revokes what a removed user has fetched. Returns a result for each cluster concerned, whose `pending` says why rights may be left. */
 export async function revokeKubeconfigsOf(removal: Input<'revokeKubeconfigsOf'>) {
   const results = (await activities.revokeKubeconfigsOf(removal)).map(async ({ cluster, ids, left }) => {
-    const answers = await Promise.all(ids.map((id) => trySync({ cluster, id })));
-    return { cluster: cluster.identity.name, ids, left, ...answers.find(({ pending }) => pending !== undefined) };
+    let answer: Awaited<ReturnType<typeof trySync>> = {};
+    for (const id of ids) if (answer.pending === undefined) answer = await trySync({ cluster, id });
+    return { cluster: cluster.identity.name, ids, left, ...answer };
   });
   return Promise.all(results);
 }

@@ -28,7 +28,8 @@ const placeOf = ({
 async function connect(cluster: Map<string, Binding>, sharedBackups?: string) {
   const { store, folder } = await openTestStore();
   const backups = sharedBackups ?? join(folder, 'backups');
-  const marks = createRevocationMarks(createDirectoryDestination({ path: backups, create: true }), () => 10);
+  const destination = createDirectoryDestination({ path: backups, create: true });
+  const marks = createRevocationMarks(destination, () => 10);
   const backUpRevocation = vi.fn<KubeconfigSyncDeps['backUpRevocation']>();
   const kubeconfigs = createIssuedKubeconfigs(store);
   const workload: KubeconfigSyncDeps['workload'] = {
@@ -53,7 +54,7 @@ async function connect(cluster: Map<string, Binding>, sharedBackups?: string) {
       .flatMap(({ subjects = [], roleRef }) => subjects.map(({ name }) => `${name.replace('slipway:kubeconfig:', '')} ${roleRef.name}`))
       .filter((line) => !/^slipway:tenant|basic-user/.test(line));
   };
-  return { store, kubeconfigs, workload, backups, marks, backUpRevocation, sync };
+  return { store, kubeconfigs, workload, backups, destination, backUpRevocation, sync };
 }
 
 const tenantBinding = (role: string): Binding => ({
@@ -109,10 +110,10 @@ test('a revocation is backed up once, and outlasts the store and a restore of th
 });
 
 test("a revocation does not need the backups' destination, but a restore does", async () => {
-  const { kubeconfigs, marks, sync } = await connect(new Map());
+  const { kubeconfigs, destination, sync } = await connect(new Map());
   await kubeconfigs.add(uid, issue(first));
   await sync();
-  for (const method of ['list', 'add'] as const) vi.spyOn(marks, method).mockRejectedValue(new Error('away'));
+  for (const method of ['list', 'put'] as const) vi.spyOn(destination, method).mockRejectedValue(new Error('away'));
   await kubeconfigs.add(uid, { ...issue(first), revoked });
   expect(await sync()).toEqual([]);
   await expect(sync({ restored: 'own' })).rejects.toThrow('away');
