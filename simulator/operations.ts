@@ -78,10 +78,11 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
     const isUp = machine !== undefined && isReachable(cluster, machine);
     return answer(cluster, isUp ? { done: true } : { done: false, waitingFor: `sshd of ${name}` });
   },
-  /** Simulates writing kubeadm's input files. Records only the role for which they were written, until `kubeadm reset`. */
-  writeFiles: overSsh((cluster, { role }, machine) =>
-    done(role === undefined ? cluster : replaceMachine(cluster, { ...machine, bootstrapData: role })),
-  ),
+  /** Simulates writing kubeadm's input files. Records only their keys, and until `kubeadm reset` the role for which they were written. */
+  writeFiles: overSsh((cluster, { role, keys }, machine) => {
+    const written = { ...(role && { bootstrapData: role }), ...(keys && { keys: { ...machine.keys, ...keys } }) };
+    return done((role ?? keys) ? replaceMachine(cluster, { ...machine, ...written }) : cluster);
+  }),
   /** Simulates a restart of containerd and the kubelet, which registers its Node again. Containers keep running. */
   restartServices: overSsh((cluster, _request, machine) => {
     if (machine.kubelet === undefined) return done(cluster);

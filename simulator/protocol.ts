@@ -110,7 +110,12 @@ const requests = {
   deleteCluster: z.object({ cluster }),
 
   waitForSsh: z.object({ ...machine, waitMs }),
-  writeFiles: z.object({ ...machine, role: role.exactOptional(), paths: z.array(z.string()).max(1000) }),
+  writeFiles: z.object({
+    ...machine,
+    role: role.exactOptional(),
+    paths: z.array(z.string()).max(1000),
+    keys: z.record(z.string(), z.array(z.string())).exactOptional(),
+  }),
   restartServices: z.object(machine),
   findUpdates: z.object(machine),
   installUpdates: z.object(machine),

@@ -6,13 +6,14 @@ import type { BootstrapOptions, Bootstrapper } from '../seams/bootstrapper.ts';
 import type { CommandResult, SshTarget } from '../seams/command-runner.ts';
 import { at, longPoll, type SimulatorClient } from './client.ts';
 import { SimulatedRefusalError } from './errors.ts';
+import { keysIn } from './trusted-keys.ts';
 import { restartedFor } from '../../domain/rollout/template-parts.ts';
 import { restoredExitCode } from '../../domain/kubeadm/settings-script.ts';
 import { restartedForKeys } from '../../domain/kubeadm/key-scripts.ts';
 
 const succeeded: CommandResult = { exitCode: 0, stdout: '', stderr: '' };
 
-/** Runs kubeadm in the simulator. Sends only the paths of files, so that no secret leaves the worker. */
+/** Runs kubeadm in the simulator. Sends only the paths of files and the fingerprints of keys, so that no secret leaves the worker. */
 export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstrapper {
   const run = async (
     target: SshTarget,
@@ -34,15 +35,16 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
   };
   return {
     async writeBootstrapData(target, { role, files }, signal) {
-      await send('writeFiles', { ...at(target), role, paths: files.map(({ path }) => path) }, signal);
+      await send('writeFiles', { ...at(target), role, paths: files.map(({ path }) => path), ...keysIn(files) }, signal);
     },
     async writeFile(target, { path }, signal) {
       await send('writeFiles', { ...at(target), paths: [path] }, signal);
     },
     readSize: async () => undefined,
     readEncryption: async () => undefined,
-    async loadEncryption(target, _request, signal) {
-      await send('writeFiles', { ...at(target), paths: [encryptionConfigPath] }, signal);
+    async loadEncryption(target, { config }, signal) {
+      const keys = keysIn([{ path: encryptionConfigPath, content: config }]);
+      await send('writeFiles', { ...at(target), paths: [encryptionConfigPath], ...keys }, signal);
     },
     async stopApiServer(target, signal) {
       await send('stopApiServer', at(target), signal);
@@ -66,8 +68,10 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
     },
     readKeyMark: async () => '',
     async changeKeys(target, change, { signal }) {
-      await send('writeFiles', { ...at(target), paths: [...change.written] }, signal);
-      return restartedForKeys(change).length === 0 ? succeeded : restartServices(target, restoredExitCode, signal);
+      // A Machine whose services do not start keeps its former keys.
+      const result = restartedForKeys(change).length === 0 ? succeeded : await restartServices(target, restoredExitCode, signal);
+      if (result.exitCode === 0) await send('writeFiles', { ...at(target), paths: [...change.written], ...keysIn(change.staged) }, signal);
+      return result;
     },
     async configureDetector(target, detector, { signal }) {
       const setup = detector === undefined ? undefined : renderProblemDetector(detector, { name: target.machine, hasOwnKernel: false });

@@ -66,6 +66,8 @@ export type SimulatedMachine = {
   readonly unreachable: boolean;
   /** The role for which kubeadm's input files were written to the Machine. Undefined if there are none. */
   readonly bootstrapData?: BootstrapRole;
+  /** Fingerprints of the keys that the Machine trusts, by their name in `rotateKeys`. For Secrets, the key that it writes with. */
+  readonly keys?: Readonly<Record<string, readonly string[]>>;
   /** True after a join has written the kubelet's files. Another join needs a reset first. */
   readonly joinBegun?: true;
   /** State of the one operating system update that each simulated Machine has. Undefined if it is not installed yet. */

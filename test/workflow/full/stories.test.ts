@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startInstallation, type Installation } from '../stories/installation.ts';
+import { firstKeys } from '../stories/manifest.ts';
 import type { Opening } from '../stories/story.ts';
 import { tellStory, toCommand, type Line } from '../stories/tell-story.ts';
 
@@ -8,6 +9,9 @@ beforeAll(async () => void (installation = await startInstallation(2, { hasMisha
 afterAll(() => installation[Symbol.asyncDispose]());
 
 const fleet: Opening = { fleet: 'approval', pools: [{ name: 'a', replicas: 1, template: 1 }] };
+
+const keyed: Opening = { keys: firstKeys, pools: [{ name: 'a', replicas: 1, template: 1 }] };
+const rotation: readonly Line[] = [['rotate keys'], ['give up the old keys']];
 
 /** Stories that once ended wrong, cut down to the events that matter. */
 test.concurrent.for<readonly [string, Opening, ...Line[]]>([
@@ -105,6 +109,11 @@ test.concurrent.for<readonly [string, Opening, ...Line[]]>([
   ],
   ['a control plane is switched on while its upgrade waits at a gate', { gate: 'control-plane' }, ['upgrade'], ['a Machine loses power']],
   ['a failing check can be skipped', { hasCheck: true }, ['change a pool'], ['the check fails'], ['undo'], ['skip']],
+  ['keys stay rotated in a recovery, in place and as a new cluster', keyed, ...rotation, ['recover from any backup']],
+  ['keys stay rotated in an undo', keyed, ['change the key for Secrets'], ['undo to the first revision']],
+  ['keys stay rotated in an abort', keyed, ['rotate keys'], ['cancel'], ['abort']],
+  ['keys stay rotated in a revert', keyed, ['change the key for Secrets'], ['revert']],
+  ['keys that cannot be rotated block no recovery', keyed, ['restarts fail'], ['rotate keys', 1], ['recover']],
   ['production does not get what staging has undone', fleet, ['change a pool'], ['undo'], ['approve the wave']],
   ['an unchanged apply ends no stop', fleet, ['pause'], ['change a pool'], ['cancel'], ['resume'], ['apply unchanged']],
   ['a refused revert says that the fleet goes on', fleet, ['upgrade'], ['revert']],
@@ -160,6 +169,7 @@ test.for<readonly [string, Opening, ...Line[]]>([
     ['all Machines lose power', 0, 'at once'],
     ['an older store is put back', 0, 'at once'],
   ],
+  ['keys stay rotated with an older store', keyed, ['the home is copied'], ...rotation, ['an older store is put back']],
   ['an older home takes no upgrade back', {}, ['the home is copied'], ['upgrade'], ['an older home is put back']],
   [
     'a newer worker keeps a pause and undoes no create',

@@ -16,6 +16,11 @@ export class Belongings {
     this.#backupFolder = backupFolder;
   }
 
+  /** The IDs of the backups at the last look, oldest first. */
+  get backups(): readonly string[] {
+    return [...this.#backups].map((file) => basename(file, '.slipway-backup')).toSorted();
+  }
+
   /** Notes an agreement to lose the data on a Machine. */
   giveUp(machine: string): void {
     this.#givenUp.add(machine);

@@ -6,7 +6,7 @@ import type { RequestOf } from '../../../simulator/protocol.ts';
 import { autoscaleSignal, clusterWorkflowId } from '../../../workflows/contracts/messages.ts';
 import { localVolume } from '../../volumes.ts';
 import { followAdviceOnce } from './follow-advice.ts';
-import { checkedObject, renderCluster, versions, type Group, type Manifest } from './manifest.ts';
+import { checkedObject, firstKeys, renderCluster, versions, type Group, type Manifest } from './manifest.ts';
 import { mishaps } from './mishaps.ts';
 import type { StoryCluster } from './story-cluster.ts';
 import { isRefusal, type Story } from './story.ts';
@@ -326,6 +326,21 @@ const remembered = {
   },
 } satisfies Record<string, Event>;
 
+const ofKeys = {
+  'rotate keys': edit(({ keys = firstKeys }, { choice }) => {
+    const name = choose(['all', 'ca', 'serviceAccount', 'secrets'] as const, choice) ?? 'all';
+    return { keys: { ...keys, rotateKeys: { ...keys.rotateKeys, [name]: (keys.rotateKeys[name] ?? 0) + 1 } } };
+  }),
+  'change the key for Secrets': edit(({ keys = firstKeys }) => ({ keys: { ...keys, secretsKey: keys.secretsKey + 1 } })),
+  'give up the old keys': run((name) => `approve cluster ${name} --gate old-keys --reason leak`),
+  'recover from any backup': async ({ story, cluster, choice }) => {
+    const id = choose(cluster.belongings.backups, choice);
+    return id && story.slipway(`recover cluster/${cluster.name} --backup ${id}`);
+  },
+  'undo to the first revision': run((name) => `rollout undo cluster/${name} --to-revision 1`),
+  'restarts fail': failing('restartServices'),
+} satisfies Record<string, Event>;
+
 export const events = {
   ...commits,
   ...settings,
@@ -335,6 +350,7 @@ export const events = {
   ...ofKubectl,
   ...ofFleets,
   ...remembered,
+  ...ofKeys,
   ...mishaps,
   'CI creates another cluster': ({ story }: Turn) => story.createAnother(),
 };
@@ -352,4 +368,5 @@ export const eventNames = {
   others: namesOf({ ...settings, ...rareCommands, ...surroundings }),
   ofKubectl: namesOf(ofKubectl),
   ofFleets: namesOf(ofFleets),
+  ofKeys: [...namesOf(ofKeys), 'rotate keys', 'give up the old keys', 'give up the old keys', 'recover', 'abort', 'faults end'] as const,
 };

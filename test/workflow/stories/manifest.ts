@@ -1,4 +1,5 @@
 import type { ApprovalGate } from '../../../api/approval-gates.ts';
+import type { RotateKeys } from '../../../api/rotate-keys.ts';
 
 export const versions = ['v1.36.8', 'v1.37.3'] as const;
 
@@ -19,6 +20,8 @@ export type Manifest = {
   readonly nodeLabel: number;
   /** Log level of all kubelets. Once it is set, the manifest asks for changes in place. */
   readonly kubeletLevel?: number;
+  /** Fields of the ClusterSafeguards. Undefined: the manifest has none. */
+  readonly keys?: { readonly rotateKeys: RotateKeys; readonly secretsKey: number };
 };
 
 export const plainManifest: Manifest = {
@@ -31,6 +34,9 @@ export const plainManifest: Manifest = {
   hasCheck: false,
   nodeLabel: 0,
 };
+
+/** Names each number, so that a revert lowers it. */
+export const firstKeys = { rotateKeys: { all: 0, ca: 0, serviceAccount: 0, secrets: 0 }, secretsKey: 1 } as const;
 
 /** The object that a manifest's ClusterCheck looks at. */
 export const checkedObject = (ready: boolean) => ({
@@ -80,6 +86,7 @@ export function renderCluster(clusterName: string, manifest: Manifest): string {
       ? [own('MaintenanceSchedule', clusterName, { clusterName, windows: [{ start: inHours(12), end: inHours(15) }] })]
       : []),
     ...(manifest.hasMirror === true ? [own('ClusterMirror', clusterName, { clusterName, changes })] : []),
+    ...(manifest.keys ? [own('ClusterSafeguards', clusterName, { clusterName, ...manifest.keys })] : []),
     ...(hasCheck ? [own('ClusterCheck', clusterName, { clusterName, ...check })] : []),
   ]
     .map((document) => (manifest.kubeletLevel === undefined ? document : inPlace(document)))

@@ -6,6 +6,7 @@ import type { SimulatedCluster } from '../../../simulator/rules/state.ts';
 import type { Installation, Part } from './installation.ts';
 import { Belongings } from './belongings.ts';
 import { Judge } from './judge.ts';
+import { KeyJudge, keysOf } from './key-judge.ts';
 import { checkedObject, type Manifest, plainManifest } from './manifest.ts';
 import { plannedOperations } from '../../../domain/state/operations-of.ts';
 import { isStopped } from '../../../domain/state/operation.ts';
@@ -24,6 +25,7 @@ const ownErrors = /Store|RecordConflict|StepTerminated|StepUnderWay|SecretNotFou
 export class StoryCluster {
   readonly name: string;
   readonly judge = new Judge();
+  readonly keyJudge = new KeyJudge();
   readonly belongings: Belongings;
   /** What was last asked for. Undefined after a command that returns to an earlier specification. */
   asked: Manifest | undefined;
@@ -50,6 +52,7 @@ export class StoryCluster {
     this.#installation = installation;
     this.belongings = new Belongings(join(installation.home, 'backups', name));
     installation.world.witnesses.set(name, (deed) => {
+      if (deed.operation === 'writeFiles') return this.keyJudge.witness(deed.before, deed.after);
       this.judge.witness(deed);
       this.belongings.witness(deed.before, deed.after);
     });
@@ -108,7 +111,9 @@ export class StoryCluster {
 
   /** Only a fault of the cluster, or a plan that no longer fits, may stop an operation. */
   #judgeStops(): void {
-    for (const { id, phase, evidence } of this.view.operations) {
+    for (const { id, verb, phase, evidence } of this.view.operations) {
+      const isAtKeys = this.#state?.steps.some((step) => step.operation === id && step.kind === 'RotateKeys' && step.state === 'Blocked');
+      if (verb === 'recover' && isAtKeys) this.judge.faults.push(`rule 8: ${id} is Blocked by a rotation`);
       const why = `${evidence?.error}: ${evidence?.message}`;
       const isExplained = this.isHarmed ? !ownErrors.test(why) : [planChangedError, noSafeStepError].includes(evidence?.error ?? '');
       if (phase === 'Undoing' || (phase === 'Blocked' && !isExplained)) this.judge.faults.push(`rule 7: ${id} is ${phase} by ${why}`);
@@ -118,6 +123,16 @@ export class StoryCluster {
   /** The IDs of the open operations. */
   get openOperations(): string {
     return this.view.operations.map(({ id }) => id).join();
+  }
+
+  /** True if what is put back, with the backups that then exist, may lack keys that the Machines have got. */
+  losesKeys(part: Part): boolean {
+    const now = keysOf(this.#installation.world.find(this.name)?.machines ?? []);
+    const [isBackedUp, { rotation }] = [part === 'store', { ...this.#state?.keys }];
+    const hasNew = this.#copied !== undefined && now.difference(keysOf(this.#copied.machines)).size > 0;
+    return isBackedUp
+      ? rotation !== undefined && (rotation.review === undefined || rotation.isBack === true)
+      : hasNew || rotation !== undefined;
   }
 
   noteCopy(): void {

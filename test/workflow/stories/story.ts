@@ -93,6 +93,7 @@ export class Story implements Listener {
     this.others = [];
     this.forget([]);
     if (!this.#isInCopy && this.commands.length > 0) this.#isForgotten = true;
+    if (this.clusters.some((cluster) => cluster.losesKeys(part))) this.#isForgotten = true;
     for (const cluster of this.clusters) cluster.notePutBack(part);
   }
 
@@ -120,6 +121,7 @@ export class Story implements Listener {
     }
     for (const cluster of this.clusters) this.#noteApplied(cluster);
     await this.look();
+    if (this.manifest.keys) for (const { name } of this.clusters) await this.must(`backup create ${name} --timeout 2m`);
   }
 
   /** Begins the create of another cluster, whose Nodes need some seconds to start. Only an older command may be refused. */
@@ -267,7 +269,7 @@ export class Story implements Listener {
       this.fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), commitId: this.commitId, isAtRest });
     }
     const [fault] = [...this.clusters, ...this.others]
-      .flatMap(({ judge, belongings }) => [...belongings.faults, ...judge.faults])
+      .flatMap(({ judge, keyJudge, belongings }) => [...belongings.faults, ...keyJudge.faults, ...judge.faults])
       .concat(this.fleetJudge.faults, this.faults);
     if (fault !== undefined) throw new Error(fault);
     return isAtRest;
@@ -286,6 +288,28 @@ export class Story implements Listener {
     if (code !== 0 && !hasData && !belongings.isProtected && !stderr.includes('is protected') && this.installation.isCalmSince(askedAt)) {
       throw new Error(`rule 5: a cluster without data is not deleted\n${stderr}`);
     }
+  }
+
+  /** Shows the judges a new kubeconfig of each cluster that has rotated a key out. */
+  async getKubeconfigs(): Promise<void> {
+    for (const { name, keyJudge } of this.clusters.filter((cluster) => cluster.keyJudge.hasRetired)) {
+      keyJudge.readKubeconfig((await this.installation.slipway(['get', 'kubeconfig', name])).stdout);
+    }
+  }
+
+  /**
+   * Makes a new cluster from the oldest backup of the first one, if that has rotated a key out and is deleted.
+   * @throws if the new cluster trusts such a key
+   */
+  async recoverDeleted(): Promise<void> {
+    const [{ name, keyJudge, belongings }] = this.clusters;
+    const [{ world }, [oldest]] = [this.installation, belongings.backups];
+    if (!keyJudge.hasRetired || oldest === undefined || world.find(name) !== undefined) return;
+    const again = new StoryCluster(this.installation, `${this.name}-again`);
+    this.others.push(again);
+    await this.must(`recover cluster/${again.name} --from ${oldest} --timeout 5m`);
+    keyJudge.rest(again.simulated);
+    if (keyJudge.faults[0] !== undefined) throw new Error(keyJudge.faults[0]);
   }
 
   /** Gives Slipway some seconds in which it must not delete the clusters that its store lacks. */

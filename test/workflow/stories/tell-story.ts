@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { eventNames, events, type EventName } from './events.ts';
 import { adviceFor, finish } from './follow-advice.ts';
 import type { Installation } from './installation.ts';
-import { plainManifest } from './manifest.ts';
+import { firstKeys, plainManifest } from './manifest.ts';
 import { ForgottenError, Story, type Opening } from './story.ts';
 
 /**
@@ -38,6 +38,7 @@ export function toCommand(line: Line): Command {
       if (story.homeReturnedAt >= startedAt) story.forget(story.clusters);
       await (pace === undefined ? story.settle() : story.look());
       if (story.isBehind) await adviceFor(story, cluster);
+      await story.getKubeconfigs();
     },
   };
 }
@@ -57,8 +58,13 @@ async function tellOnce(begun: Story, commands: Iterable<Command>, lastChoice: n
     await story.begin();
     await fc.asyncModelRun(() => ({ model: {}, real: story }), commands);
     await finish(story, lastChoice);
+    for (const { keyJudge, simulated } of story.clusters) keyJudge.rest(simulated);
+    await story.getKubeconfigs();
     await events['apply unchanged']({ story, cluster: story.clusters[0], choice: 0 });
+    const [fault] = story.clusters.flatMap(({ keyJudge }) => keyJudge.faults);
+    if (fault !== undefined) throw new Error(fault);
     await story.deleteCarelessly();
+    await story.recoverDeleted();
     return true;
   } catch (cause) {
     if (cause instanceof ForgottenError) {
@@ -126,11 +132,13 @@ export async function anyStoryEndsRight(installation: Installation, seed: number
   const mishap = mishapOf(seed);
   const sleeps = mishap.some(([event]) => event === 'Slipway sleeps');
   const [isFleet, hasMirror, isSlow] = [seed % 3 === 0 || sleeps, seed % 10 === 5, seed % 5 === 4];
+  const rotates = seed % 4 === 1;
   const names = [
     ...eventNames.common,
     ...others,
     ...(seed % 2 === 0 ? eventNames.costly : []),
     ...(isFleet ? eventNames.ofFleets : []),
+    ...(rotates ? [...eventNames.ofKeys, ...eventNames.ofKeys] : []),
     ...(hasMirror ? eventNames.ofKubectl : []),
     ...(seed % 4 === 1 ? (['the workflow is terminated', 'protect the cluster', 'a Machine loses power'] as const) : []),
     ...(isSlow && !isFleet
@@ -157,7 +165,7 @@ export async function anyStoryEndsRight(installation: Installation, seed: number
     (commands, start, lastChoice, at) =>
       tellStory(
         installation,
-        { ...start, hasMirror },
+        { ...start, hasMirror, ...(rotates && { keys: firstKeys }) },
         Array.from<Command>(commands).toSpliced(at, 0, ...mishap.map(toCommand)),
         lastChoice,
       ),

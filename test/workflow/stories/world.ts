@@ -5,7 +5,16 @@ import { settle } from '../../../simulator/rules/settle.ts';
 import type { SimulatedCluster, SimulatedMachine } from '../../../simulator/rules/state.ts';
 import { Simulator, type Answer } from '../../../simulator/simulator.ts';
 
-const deeds = ['ensureMachine', 'deleteMachine', 'restartMachine', 'cordonNode', 'removeMember', 'deleteClaim', 'takeSnapshot'] as const;
+const deeds = [
+  'ensureMachine',
+  'deleteMachine',
+  'restartMachine',
+  'cordonNode',
+  'removeMember',
+  'deleteClaim',
+  'takeSnapshot',
+  'writeFiles',
+] as const;
 
 /** Something that Slipway has done to a simulated cluster. */
 export type Deed = { readonly operation: (typeof deeds)[number]; readonly before: SimulatedCluster; readonly after: SimulatedCluster };
