@@ -3,6 +3,7 @@ import { createBackupCatalog } from '../activities/backup/backup-catalog.ts';
 import { createBackupKeys } from '../activities/backup/backup-keys.ts';
 import type { DestinationConfig } from '../activities/backup/destination-config.ts';
 import { createDirectoryDestination } from '../activities/backup/directory-destination.ts';
+import { createRetiredKeys } from '../activities/backup/retired-keys.ts';
 import type { BackupDestination } from '../activities/seams/backup-destination.ts';
 import type { Store } from '../activities/seams/store.ts';
 import { createBackupCopies } from '../activities/store/backup-copies.ts';
@@ -27,8 +28,9 @@ export async function composeBackups(config: DestinationConfig, client: Client, 
       searchAttributes: (cluster) => [{ key: clusterNameKey, value: cluster }],
     },
   });
+  const retired = createRetiredKeys(store, destination);
   const keys = createBackupKeys({ store, box, now: Date.now });
-  return { destination, catalog: createBackupCatalog(destination), keys, schedules, copies: createBackupCopies(store) };
+  return { destination, catalog: createBackupCatalog(destination), keys, retired, schedules, copies: createBackupCopies(store) };
 }
 
 async function createDestination(config: DestinationConfig, store: Store): Promise<BackupDestination> {

@@ -6,6 +6,7 @@ import { providersOf, readEncryptionRules, readYaml } from '../../api/read/encry
 import { chooseApiServerFlags, readFlags, chooseEtcdFlags } from '../../domain/backup/temporary-flags.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { type ExtraArg, extraArgs } from '../../domain/kubeadm/extra-args.ts';
+import { withoutSeeds } from '../store/cluster-secrets.ts';
 import { type ReadBackup, specificationToRestore } from '../backup/read-backup.ts';
 import { defined } from '../../api/defined.ts';
 import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
@@ -113,7 +114,7 @@ function namesOtherFiles(admission = ''): boolean {
 
 /** Takes Slipway's keys of Secrets from where a recovery takes them. */
 function withKeys(files: Files, { secrets }: ReadBackup): Files {
-  const { seed: _seed, ...keys } = secrets.secretsKeys ?? {};
+  const keys = withoutSeeds(secrets.secretsKeys ?? {});
   return new Map([...files, [encryptionConfigPath, renderEncryptionConfig(keys, 0)]]);
 }
 

@@ -6,6 +6,7 @@ import { StoreVersionError } from '../store/errors.ts';
 import type { SecretBox } from '../store/secret-box.ts';
 import { encodeDocument, readDocument } from '../store/documents.ts';
 import { ifDamaged } from '../store/errors.ts';
+import { listRetired, retire } from '../store/retired-keys.ts';
 import { parseJson, readEach, unknownFormat } from '../store/store-json.ts';
 import { createBackupKey, type BackupKey, type ExportedBackupKeys } from './backup-key.ts';
 
@@ -55,10 +56,22 @@ export function createBackupKeys({ store, box, now }: { readonly store: Store; r
 
   return {
     list,
-    /** Returns the newest key, with which new backups are encrypted. Creates one if there is none. */
-    ensureCurrent: async (): Promise<BackupKey> => (await list())[0] ?? makeNext(0),
-    /** Creates a new key pair, with which later backups are encrypted. The older ones stay. */
-    rotate: async () => makeNext((await store.list(PREFIX)).length),
+    /** Returns the newest key, with which new backups are encrypted. Creates one if there is none, or if it was rotated out. */
+    async ensureCurrent(): Promise<BackupKey> {
+      // Reads in this order, so that a key which a parallel caller has just made is not replaced.
+      const [retired, { length }, [newest]] = [await listRetired(store, 'backup'), await store.list(PREFIX), await list()];
+      return newest === undefined || retired.has(newest.keyId) ? makeNext(length) : newest;
+    },
+    /** Creates a new key pair, with which later backups are encrypted. The older ones stay, for reading. */
+    async rotate(): Promise<BackupKey> {
+      const made = await makeNext((await store.list(PREFIX)).length);
+      await retire(
+        store,
+        'backup',
+        (await list()).slice(1).map(({ keyId }) => keyId),
+      );
+      return made;
+    },
     /** Imports keys of an exported file, so that their backups can be read. New backups use an imported key only if there is no other. */
     async import(keys: readonly BackupKey[], actor: string): Promise<void> {
       for (const key of keys) {

@@ -62,6 +62,22 @@ export async function readBackup(request: ReadRequest): Promise<ReadBackup> {
   };
 }
 
+/** Reads a backup only as far as its secrets, which precede the snapshot. */
+export async function readBackupSecrets(request: OpenRequest): Promise<Omit<ReadBackup, 'revisions'>> {
+  const { where, object } = request;
+  try {
+    const { manifest, parts } = await openBackup(request);
+    for await (const { part, content } of parts) {
+      const bytes = await readWhole(content, where);
+      if (part.path !== 'secrets.json') continue;
+      return { manifest, secrets: requireKnown(fromStored('backupSecrets', parseJson(bytes)), { where, part: 'list of secrets' }) };
+    }
+    throw new BackupDamagedError(where, 'secrets.json is missing');
+  } finally {
+    object.destroy();
+  }
+}
+
 /**
  * Maximum bytes of a file in a backup that is read into memory. Anyone with the public key can create a backup, so its sizes are not
  * trusted.

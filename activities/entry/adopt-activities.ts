@@ -15,12 +15,13 @@ import { withMarkedTemplates, withPools } from '../../domain/adopt/moved-on.ts';
 import { migrateMark } from '../../stored/migrate-mark.ts';
 import type { AdoptableCluster } from '../../domain/recovery/adopt.ts';
 import { countersAfterLoss, withUnfinished, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
+import { keepKeys } from '../../domain/rollout/keep-keys.ts';
 import { controlPlanesOf } from '../../domain/state/machine.ts';
 import { userSettingsOf } from '../../domain/state/standing.ts';
 import type { ClusterMarks } from '../continuation/cluster-marks.ts';
 import type { HostDeps } from '../hosts/inventory.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
-import { findOtherKeys } from '../keys/has-other-keys.ts';
+import { areMost, compareKeys } from '../keys/has-other-keys.ts';
 import { findMachines } from '../recovery/find-machines.ts';
 import { AdmissionRefusedError } from '../runtime/request-errors.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
@@ -30,7 +31,7 @@ import { sshTarget } from '../ssh/ssh-target.ts';
 import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import { SecretNotFoundError } from '../store/errors.ts';
 import { adoptRunning } from '../adopt/adopt-running.ts';
-import { readKeyAges, requireRotatedKeys } from '../adopt/require-keys.ts';
+import { requireRotatedKeys } from '../adopt/require-keys.ts';
 import { toNamedCluster, withRoutes } from '../runtime/placement.ts';
 
 /** Finds what is left of a cluster whose record has only a part of its state: its machines and Nodes. Reads only. */
@@ -81,17 +82,16 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
   /** Goes by the cluster's mark. Without one that names keys, as when the API refuses a former authority, asks the control planes. */
   const lacksKeys = async (scope: ClusterScope, desired: DesiredCluster, signal: AbortSignal): Promise<boolean> => {
     const { cluster, allocation } = scope;
-    const [{ mark }, own] = await Promise.all([marks.read(scope), readKeyAges(secrets, cluster.uid)]);
-    if (mark?.keys !== undefined) return mark.keys.ring > own.ring || mark.keys.seed > own.seed;
+    const [{ mark }, own] = await Promise.all([marks.read(scope), secrets.loadKeyRing(cluster.uid)]);
+    if (mark?.keys !== undefined) return mark.keys.ring > own.changedAt;
     if (!abilitiesOf(desired.controlPlane.infrastructure).hasShell) return false;
     const controlPlanes = controlPlanesOf(await findMachines(deps, { identity: cluster, allocation }, signal));
-    const differ = await findOtherKeys(
+    const verdicts = await compareKeys(
       deps,
       cluster,
       controlPlanes.map((machine) => sshTarget({ cluster, machine })),
     );
-    // A rotation reaches all control planes, so a single one that differs has another fault.
-    return differ.filter(Boolean).length > differ.length / 2;
+    return areMost(verdicts, 'differs', 'refuses');
   };
 
   const activities = {
@@ -103,7 +103,7 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
     async findMovedCluster({ name, leavesUnknown }: { readonly name: string; readonly leavesUnknown: boolean }): Promise<RunningCluster> {
       const signal = cancellationSignal();
       const { identity: cluster, allocation, standing = {}, ...record } = await readRecord(name);
-      const taken = await requireRotatedKeys(
+      const keys = await requireRotatedKeys(
         deps,
         { cluster, lacksKeys: () => lacksKeys({ cluster, allocation }, record.desired, signal) },
         signal,
@@ -121,11 +121,14 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
         host: allocation.host,
         allocation,
         createdAt: record.createdAt,
-        desired: withPools({ ...record.desired, ...(mark?.isProtected && { metadata: withProtection(record.desired.metadata) }) }, pools),
+        desired: withPools(
+          { ...keepKeys(record.desired, keys.numbers), ...(mark?.isProtected && { metadata: withProtection(record.desired.metadata) }) },
+          pools,
+        ),
         revision: Math.max(record.revision, mark?.revision ?? 0),
         ...countersAfterLoss({ ...record, version: Math.max(record.version, mark?.version ?? 0) }, now()),
         machines: record.machines,
-        sayings,
+        sayings: { ...sayings, ...defined({ keys: keys.state }) },
         found,
       };
       const createdAt = Math.max(record.createdAt, ...record.machines.map((machine) => machine.createdAt));
@@ -136,7 +139,11 @@ export function createAdoptActivities(deps: Services & HostDeps, marks: ClusterM
       const unfinished = (await findMachines(deps, lost, signal)).filter((machine) => !named.has(machine.name));
       const marked = withMarkedTemplates(machines, mark && migrateMark(mark, { desired, machines }));
       const all = withUnfinished({ ...lost, desired, machines: marked }, unfinished, now());
-      const changes = [...taken, ...reasons, ...unfinished.map((machine) => `Machine ${machine.name} has no Node, and will be removed`)];
+      const changes = [
+        ...keys.reasons,
+        ...reasons,
+        ...unfinished.map((machine) => `Machine ${machine.name} has no Node, and will be removed`),
+      ];
       return { ...lost, desired, machines: all, keptAside, changes };
     },
   };

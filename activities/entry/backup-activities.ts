@@ -64,6 +64,7 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
     // Earlier backups that cannot be read must not prevent a new one. If the destination itself fails, the upload reports that.
     const stored = await deps.catalog.list({ name: cluster.name }, cancellationSignal()).catch(() => undefined);
     const sequence = nextSequence(stored?.backups ?? [], createdAt, deps.now());
+    await deps.retired.exchange();
     const recipient = await keys.ensureCurrent();
     const sources = {
       'revisions.json': whole(contents.revisions),

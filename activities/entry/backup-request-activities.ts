@@ -32,13 +32,14 @@ export function createBackupRequestActivities(
     catalog,
     destination,
     keys,
+    retired,
     schedules,
     drills,
     copies,
     box,
     now,
     records,
-  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'schedules' | 'drills' | 'copies' | 'box' | 'now'> & {
+  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'retired' | 'schedules' | 'drills' | 'copies' | 'box' | 'now'> & {
     readonly records: Pick<Services['records'], 'findByName'>;
   },
   etcdTools: (kubernetesVersion: string) => EtcdTools,
@@ -203,6 +204,7 @@ export function createBackupRequestActivities(
 
     async rotateBackupKey(): Promise<readonly BackupKeyView[]> {
       await keys.rotate();
+      await retired.exchange();
       return keys.view();
     },
   };

@@ -22,6 +22,7 @@ import {
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { assertCurrentAuthority, type AuthorityDeps } from '../keys/assert-current-authority.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { syncAccess, type KubeconfigSyncDeps } from '../kubernetes/sync-access.ts';
 import type { ClusterCredentials } from '../pki/cluster-credentials.ts';
@@ -70,6 +71,7 @@ function entryOf({ identity, allocation }: ClusterReference, user: string | unde
 /** Issues, lists and revokes the kubeconfigs of a cluster. */
 export function createKubeconfigActivities(
   deps: KubeconfigSyncDeps &
+    AuthorityDeps &
     Parameters<typeof revealSecret>[0] &
     Pick<Services, 'findRequester'> & {
       readonly credentials: Pick<ClusterCredentials, 'personKubeconfig' | 'oidcKubeconfig'>;
@@ -117,6 +119,7 @@ export function createKubeconfigActivities(
       const actsAs = named && { ...named, groups: [...named.groups, ...own.groups] };
       // The time of the request counts, because its user may have been removed while it waited for a worker.
       const { at: issuedAt, user: fetchedBy } = await deps.findRequester();
+      await assertCurrentAuthority(deps, uid);
       const { text, expiresAt } = await credentials.personKubeconfig(uid, {
         ...entryOf(cluster, named?.user ?? (tenant === undefined ? undefined : tenantAdmin(tenant))),
         identity: own,
@@ -130,6 +133,7 @@ export function createKubeconfigActivities(
 
     /** Returns a kubeconfig that logs in at the identity provider. It holds no secret. */
     async renderOidcKubeconfig({ cluster, oidc }: { cluster: ClusterReference; oidc: OidcLogin }): Promise<string> {
+      await assertCurrentAuthority(deps, cluster.identity.uid);
       return credentials.oidcKubeconfig(cluster.identity.uid, { ...entryOf(cluster, 'oidc'), oidc });
     },
 
@@ -144,6 +148,7 @@ export function createKubeconfigActivities(
       recipient: string;
     }): Promise<string> {
       const clientSecret = oidc.clientSecret && (await revealSecret(deps, oidc.clientSecret));
+      await assertCurrentAuthority(deps, cluster.identity.uid);
       const text = await credentials.oidcKubeconfig(cluster.identity.uid, { ...entryOf(cluster, 'oidc'), oidc, clientSecret });
       return seal(recipient, text, 'kubeconfig');
     },

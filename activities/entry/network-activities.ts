@@ -25,7 +25,7 @@ type InfrastructureRequest = ClusterScope & {
 };
 
 /** Sets up what a cluster's Machines share: network, load balancer and keys. Each activity is idempotent. */
-export function createNetworkActivities({ provider, secrets, workload }: Services) {
+export function createNetworkActivities({ provider, secrets, keys, workload }: Services) {
   return onHostQueue({
     /**
      * Claims a new cluster's network, and an SSH port or a host for each Machine in `names`. Releases leftover claims of an earlier
@@ -57,7 +57,8 @@ export function createNetworkActivities({ provider, secrets, workload }: Service
         if (onLoadBalancer !== undefined) await provider.machines.setFirewall?.(onLoadBalancer, workload, signal);
         if (backends.length > 0) await provider.endpoint.setBackends(request, backends, signal);
       };
-      await untilAllEnded([secrets.ensure(request.cluster, pki), ensureEndpoint()]);
+      // Makes the backup key now, so that each copy of the store that knows the cluster opens the backups with its rotated keys.
+      await untilAllEnded([secrets.ensure(request.cluster, pki), keys.ensureCurrent().catch(() => undefined), ensureEndpoint()]);
     },
     async setFirewall(request: FirewallRequest): Promise<readonly string[]> {
       return (await provider.machines.setFirewall?.(request, workload, cancellationSignal())) ?? [];

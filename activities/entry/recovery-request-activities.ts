@@ -8,6 +8,7 @@ import { backupIdOf } from '../backup/backup-catalog.ts';
 import { unsealKeys } from '../backup/backup-key.ts';
 import { BackupKeyError, BackupNotFoundError, OnlyFormerBackupError } from '../backup/errors.ts';
 import { readBackup, type ReadBackup, specificationToRestore } from '../backup/read-backup.ts';
+import { findNewestKeys, type KeyDeps } from '../keys/newest-keys.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { type EndedAccessDeps, withoutEndedAccess } from '../recovery/without-ended-access.ts';
 import type { Services } from '../services/services.ts';
@@ -81,11 +82,14 @@ export function checkedBackup(read: ReadBackup): CheckedBackup {
 }
 
 /** Checks a backup before a recovery changes anything. */
-export function createRecoveryRequestActivities(deps: BackupCheckDeps & EndedAccessDeps) {
+export function createRecoveryRequestActivities(deps: BackupCheckDeps & EndedAccessDeps & KeyDeps) {
   return {
     async checkBackup(request: BackupCheck): Promise<CheckedBackup> {
       const read = await withoutEndedAccess(deps, await readWholeBackup(deps, request));
-      const checked = { ...checkedBackup(read), ...withoutEmpty({ endedAccess: read.ended }) };
+      const intact = { ...checkedBackup(read), ...withoutEmpty({ endedAccess: read.ended }) };
+      const found = await findNewestKeys(deps, { cluster: intact.cluster, id: intact.id, purpose: 'in place' }, cancellationSignal());
+      // Only a managed cluster is asked for by its UID. Its rotation may go on until the recovery begins.
+      const checked = request.uid !== undefined && found.isStored ? intact : { ...intact, keys: found.keys };
       if (request.id !== undefined) return checked;
       const { backups, unreadable } = await deps.catalog.list({ name: request.cluster, uid: checked.cluster.uid }, cancellationSignal());
       const skipped = backups

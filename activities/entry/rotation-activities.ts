@@ -19,7 +19,7 @@ import { untilAllEnded } from '../runtime/until-all-ended.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { certificateExpiry } from '../pki/certificate-authority.ts';
 import { signClientCertificate } from '../pki/client-certificate.ts';
-import { advanceRing, bundlePki, trustedSshKeys } from '../pki/key-ring.ts';
+import { advanceRing, bundlePki, findDropped, trustedSshKeys } from '../pki/key-ring.ts';
 import { reviewKeys } from '../keys/review-keys.ts';
 
 type Rotating = ClusterScope & { readonly desired: DesiredCluster; readonly rotation: KeyRotation };
@@ -31,7 +31,7 @@ const servingWithinMs = 60_000;
 
 /** Activities of a rotation of keys (ADR 55). Each takes the keys from the store, so none of them passes through Temporal. */
 export function createRotationActivities(services: Services) {
-  const { bootstrapper, workload, runner, secrets, now } = services;
+  const { bootstrapper, workload, runner, secrets, retired, now } = services;
 
   /** Returns the files of a phase by their paths. A worker gets no private key but its own. */
   const filesFor = async (ring: KeyRing, machine: Machine, { to, phase }: KeyRotation): Promise<Readonly<Record<string, string>>> => {
@@ -93,6 +93,8 @@ export function createRotationActivities(services: Services) {
     async advanceKeys({ cluster, desired, rotation }: Rotating): Promise<void> {
       const before = await secrets.loadKeyRing(cluster.uid);
       const ring = await advanceRing(before, rotation, { now: now(), ...defined({ validityDays: desired.pki?.validityDays }) });
+      // The list comes first, because a retry would no longer find the dropped keys in the ring.
+      if (rotation.phase === 'distrust') await retired.add(cluster.uid, findDropped(before, ring));
       if (ring !== before) await secrets.saveKeyRing(cluster.uid, ring);
       // New logins prove that every Machine accepts the SSH key in use, before the other one is removed.
       if (rotation.phase === 'renew' && rotation.to.ssh !== undefined) runner.forget(cluster.uid);
@@ -122,26 +124,35 @@ export function createRotationActivities(services: Services) {
       return reviewKeys(services, task, cancellationSignal());
     },
 
-    /** Gives cluster-info the trusted authorities. API servers only add to their own ConfigMap, so that is deleted and they write it anew. */
-    async publishAuthorities(task: Rotating): Promise<void> {
-      const [access, signal] = [apiAccess(task), cancellationSignal()];
-      const { certificatePem } = (await secrets.loadPki(task.cluster.uid)).ca;
-      const info = { name: 'cluster-info', namespace: 'kube-public' };
-      const found: unknown[] = [];
-      await workload.readObjects(access, { ...configMap, ...info }, { signal, onPage: (objects) => found.push(...objects) });
-      const text = clusterInfo.safeParse(found[0]).data?.data.kubeconfig;
-      const kubeconfig = text?.replace(/(?<=certificate-authority-data: ).*/, Buffer.from(certificatePem).toString('base64'));
-      if (kubeconfig !== text) await workload.apply(access, [{ ...configMap, metadata: info, data: { kubeconfig } }], signal);
-      if (task.rotation.phase !== 'clean') return;
-      await workload.deleteObject(
-        access,
-        { ...configMap, metadata: { name: 'extension-apiserver-authentication', namespace: 'kube-system' } },
-        signal,
+    /** Gives cluster-info the trusted authorities. API servers only add to their own ConfigMap, so one with others is deleted and they write it anew. */
+    async publishAuthorities(scope: ClusterScope): Promise<void> {
+      const [access, signal] = [apiAccess(scope), cancellationSignal()];
+      const read = async (metadata: { readonly name: string; readonly namespace: string }) => {
+        const found: unknown[] = [];
+        await workload.readObjects(access, { ...configMap, ...metadata }, { signal, onPage: (objects) => found.push(...objects) });
+        return withData.safeParse(found[0]).data?.data ?? {};
+      };
+      const [{ ca, frontProxyCa }, info, ofServers] = await Promise.all([
+        secrets.loadPki(scope.cluster.uid),
+        read(clusterInfo),
+        read(serversOwn),
+      ]);
+      const kubeconfig = info['kubeconfig']?.replace(
+        /(?<=certificate-authority-data: ).*/,
+        Buffer.from(ca.certificatePem).toString('base64'),
       );
+      if (kubeconfig !== info['kubeconfig'])
+        await workload.apply(access, [{ ...configMap, metadata: clusterInfo, data: { kubeconfig } }], signal);
+      const trusted = new Set(certificatesIn(ca.certificatePem + frontProxyCa.certificatePem));
+      if (certificatesIn(Object.values(ofServers).join('')).every((pem) => trusted.has(pem))) return;
+      await workload.deleteObject(access, { ...configMap, metadata: serversOwn }, signal);
     },
   });
 }
 
 const markOf = ({ changedAt }: KeyRing, { phase }: KeyRotation): string => `${changedAt} ${phase}`;
 const configMap = { apiVersion: 'v1', kind: 'ConfigMap' };
-const clusterInfo = z.object({ data: z.object({ kubeconfig: z.string() }) });
+const clusterInfo = { name: 'cluster-info', namespace: 'kube-public' };
+const serversOwn = { name: 'extension-apiserver-authentication', namespace: 'kube-system' };
+const withData = z.object({ data: z.record(z.string(), z.string()) });
+const certificatesIn = (text: string): readonly string[] => text.replaceAll(/\s/g, '').match(/(?<=BEGINCERTIFICATE-----)[^-]+/g) ?? [];

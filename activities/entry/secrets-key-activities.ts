@@ -2,6 +2,7 @@ import { renderEncryptionConfig, writingKey } from '../../domain/kubeadm/encrypt
 import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
+import { fingerprint } from '../pki/fingerprint.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../services/services.ts';
@@ -20,10 +21,11 @@ type KeyRequest = ClusterScope & {
 type Deps = Pick<Services, 'bootstrapper'> & {
   readonly workload: Pick<Services['workload'], 'rewriteSecrets'>;
   readonly secrets: Pick<Services['secrets'], 'ensureSecretsKeys'>;
+  readonly retired: Pick<Services['retired'], 'add'>;
 };
 
 /** Changes the key with which running API servers encrypt Secrets. */
-export function createSecretsKeyActivities({ bootstrapper, workload, secrets }: Deps) {
+export function createSecretsKeyActivities({ bootstrapper, workload, secrets, retired }: Deps) {
   return onHostQueue({
     /** Gives an encryption key for Secrets to the API servers of these Machines, and waits until all have loaded it. */
     async loadSecretsKey({ cluster, machines, apiServerPort, key, use }: KeyRequest): Promise<void> {
@@ -41,6 +43,12 @@ export function createSecretsKeyActivities({ bootstrapper, workload, secrets }: 
           await bootstrapper.loadEncryption(target, { config: renderEncryptionConfig(keys, writing), server }, signal);
         }),
       );
+      const others = Object.entries(keys).filter(([name]) => name !== String(key));
+      if (use === 'write' && others.length > 0)
+        await retired.add(
+          cluster.uid,
+          others.map(([, text]) => fingerprint(text)),
+        );
     },
 
     async rewriteSecrets(scope: ClusterScope): Promise<void> {

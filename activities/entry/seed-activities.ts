@@ -9,9 +9,12 @@ import { namesOf, withoutAgreed } from '../../domain/loss/loss.ts';
 import { controlPlanesOf } from '../../domain/state/machine.ts';
 import { keepTemplates } from '../../domain/recovery/keep-templates.ts';
 import { countersAfterLoss, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
+import { keepKeys } from '../../domain/rollout/keep-keys.ts';
 import { userSettingsOf } from '../../domain/state/standing.ts';
 import { adoptRunning } from '../adopt/adopt-running.ts';
 import type { Fence } from '../adopt/fence.ts';
+import { requireRotatedKeys } from '../adopt/require-keys.ts';
+import { findNewestKeys, storeFoundKeys } from '../keys/newest-keys.ts';
 import { BackupDamagedError } from '../backup/errors.ts';
 import { readBackup, type ReadBackup, specificationToRestore } from '../backup/read-backup.ts';
 import { AdmissionRefusedError } from '../runtime/request-errors.ts';
@@ -66,6 +69,7 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
     reportProgress({ phase: "storing the backup's contents" });
     await records.takeOver(read.manifest.cluster);
     const references = await secrets.restore(uid, read.secrets);
+    await storeFoundKeys(deps, uid, await findNewestKeys(deps, { cluster: request, id, purpose: 'in place' }, signal));
     const refer = (desired: DesiredCluster): DesiredCluster => replaceReferences(desired, references, where);
     const isKept = existing !== undefined && (existing.fromBackup === undefined || existing.version >= read.manifest.recordVersion);
     const record = isKept ? existing : recordOf(read, { host, refer });
@@ -142,7 +146,9 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
       if (!hasMovedOn && existing !== undefined && existing.fromBackup === undefined) {
         throw new AdmissionRefusedError(`the store still has cluster ${name}, so it needs no backup: slipway adopt cluster/${name}`);
       }
-      const { lost, saved, backupAt } = await seed(request, signal);
+      const { lost: seeded, saved, backupAt } = await seed(request, signal);
+      const { numbers, state } = await requireRotatedKeys(deps, { cluster: seeded.identity }, signal);
+      const lost = { ...seeded, desired: keepKeys(seeded.desired, numbers), sayings: { ...seeded.sayings, ...defined({ keys: state }) } };
       await restoreHosts(inventory, { ...saved, hosts: [...saved.hosts, ...hostsOfPools(saved.pools)] });
       const { desired, machines, keptAside, reasons } = await adoptRunning(deps, { lost, backupAt, leavesUnknown, signal });
       await findMachines(deps, lost, signal);

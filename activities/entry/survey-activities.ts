@@ -14,14 +14,14 @@ import { cancellationSignal } from '../runtime/progress.ts';
 import type { Services } from '../services/services.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { ObservedMachine } from '../seams/machines.ts';
-import { HostKeyChangedError, SshError, SshAuthenticationError } from '../ssh/errors.ts';
+import { HostKeyChangedError, SshError } from '../ssh/errors.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { createObserver } from '../watch/observer.ts';
 import { countFreeHosts } from './plan-activities.ts';
 import { toCluster, withRoutes } from '../runtime/placement.ts';
 import type { NewAddresses } from '../../domain/recovery/moved-hosts.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
-import { keyFiles } from '../../domain/kubeadm/key-scripts.ts';
+import { areMost, compareKeys } from '../keys/has-other-keys.ts';
 
 type SurveyRequest = ClusterScope &
   Pick<NewAddresses, 'endpoint'> & {
@@ -33,20 +33,20 @@ type SurveyRequest = ClusterScope &
     readonly isLost?: true;
   };
 
+const askedWorkers = 5;
+
 const targetOf = (cluster: ClusterIdentity, found: ObservedMachine) =>
   sshTarget({ cluster, machine: { ...found, name: found.machine, uid: found.machineUid } });
 
 export function createSurveyActivities({ provider, bootstrapper, workload, runner, secrets, now }: Services) {
-  const hasOtherKeys = async (cluster: ClusterIdentity, controlPlanes: readonly ObservedMachine[]): Promise<boolean> => {
-    const { ca, serviceAccount } = await secrets.loadPki(cluster.uid);
-    const lines = [ca.certificatePem, serviceAccount.publicKeyPem].map((pem) => pem.split('\n')[2] ?? '');
-    const script = `cat ${keyFiles.ca[0]} ${keyFiles.serviceAccount[0]}`;
-    const differs = (found: ObservedMachine): Promise<boolean> =>
-      runner.run(targetOf(cluster, found), script, { signal: cancellationSignal(), timeoutMs: 10_000 }).then(
-        ({ exitCode, stdout }) => exitCode === 0 && !lines.every((line) => stdout.includes(line)),
-        (error: unknown) => error instanceof SshAuthenticationError,
-      );
-    return (await Promise.all(controlPlanes.map(differs))).includes(true);
+  const hasOtherKeys = async (cluster: ClusterIdentity, running: readonly ObservedMachine[]): Promise<boolean> => {
+    const asked = [...controlPlanesOf(running), ...running.filter(({ role }) => role === 'worker').slice(0, askedWorkers)];
+    const verdicts = await compareKeys(
+      { runner, secrets },
+      cluster,
+      asked.map((found) => targetOf(cluster, found)),
+    );
+    return verdicts.includes('differs') || areMost(verdicts, 'refuses');
   };
 
   const hasOtherHostKey = (cluster: ClusterIdentity, found: ObservedMachine): Promise<boolean> =>
@@ -100,7 +100,7 @@ export function createSurveyActivities({ provider, bootstrapper, workload, runne
         ...withoutEmpty({ addresses: Object.fromEntries(found.flatMap((each) => (each.ssh ? [[each.machine, each.address]] : []))) }),
         ...defined({ endpoint: request.endpoint }),
         withOtherKey: otherKeys.flat(),
-        ...(mayHaveOtherKeys && (await hasOtherKeys(cluster, controlPlanes)) && { hasOtherKeys: true }),
+        ...(mayHaveOtherKeys && (await hasOtherKeys(cluster, running)) && { hasOtherKeys: true }),
         freeHosts,
         ...endpoint,
         ...inApi,

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import type { Rotations } from '../../api/rotate-keys.ts';
+import { KEY_NAMES, type KeyName, type Rotations } from '../../api/rotate-keys.ts';
 import { type ClusterKeys, type KeyRing } from '../../domain/backup/backup-manifest.ts';
 import type { KeyRotation } from '../../domain/state/key-rotation.ts';
+import { fingerprintOf } from './fingerprint.ts';
 import { createSshKey } from './ssh-keys.ts';
 import { createCertificateAuthority, createServiceAccountKeys } from './certificate-authority.ts';
 import { crossSign } from './client-certificate.ts';
@@ -18,11 +19,30 @@ export async function advanceRing(
   if (phase === 'trust' && next === undefined) return changed({ next: await createNext(ring.settled, to, made) });
   if (phase === 'use' && next !== undefined && next.isInUse !== !isBack) return changed({ next: { ...next, isInUse: !isBack } });
   if (phase !== 'distrust' || next === undefined) return ring;
-  const [settled, dropped = settled] = trustedKeys(ring);
-  return changed({
-    settled,
-    retiredSsh: [...ring.retiredSsh, ...(dropped.ssh.publicKey === settled.ssh.publicKey ? [] : [dropped.ssh.publicKey])],
-  });
+  return keepOnly(ring, trustedKeys(ring)[0], made.now);
+}
+
+/** Returns a ring without a rotation. It has the keys of `next` that `fromNext` names, new ones for `renewed`, and else the settled ones. */
+export async function settleRing(
+  ring: KeyRing,
+  { fromNext, renewed }: { readonly fromNext: readonly KeyName[]; readonly renewed: readonly KeyName[] },
+  made: { readonly now: number },
+): Promise<KeyRing> {
+  if (ring.next === undefined && renewed.length === 0) return ring;
+  const taken = { ...ring.settled, ...Object.fromEntries(fromNext.map((name) => [name, (ring.next?.keys ?? ring.settled)[name]])) };
+  const { keys } = await createNext(taken, Object.fromEntries(renewed.map((name) => [name, 1])), made);
+  return keepOnly(ring, keys, made.now);
+}
+
+function keepOnly(ring: KeyRing, settled: ClusterKeys, now: number): KeyRing {
+  const dropped = trustedSshKeys(ring).filter((line) => line !== settled.ssh.publicKey);
+  return { changedAt: Math.max(now, ring.changedAt + 1), settled, retiredSsh: [...ring.retiredSsh, ...dropped] };
+}
+
+/** Returns the fingerprints of the keys that `before` trusts and `after` does not. */
+export function findDropped(before: KeyRing, after: KeyRing): readonly string[] {
+  const trusted = (ring: KeyRing) => new Set(trustedKeys(ring).flatMap((keys) => KEY_NAMES.map((name) => fingerprintOf(keys[name]))));
+  return [...trusted(before).difference(trusted(after))];
 }
 
 async function createNext(

@@ -1,5 +1,6 @@
 import type { BackupCatalog } from '../backup/backup-catalog.ts';
 import type { BackupKeys } from '../backup/backup-keys.ts';
+import type { RetiredKeys } from '../backup/retired-keys.ts';
 import type { WithHelm } from '../helm/run-helm.ts';
 import type { ClusterCredentials } from '../pki/cluster-credentials.ts';
 import type { BackupDestination } from '../seams/backup-destination.ts';
@@ -36,6 +37,7 @@ export type Services = Omit<Provider, keyof Infrastructure | 'close'> &
     readonly destination: BackupDestination;
     readonly catalog: BackupCatalog;
     readonly keys: BackupKeys;
+    readonly retired: RetiredKeys;
     readonly schedules: BackupSchedules;
     readonly copies: BackupCopies;
     readonly drills: DrillRecords;

@@ -16,6 +16,8 @@ import { keyRingSchema, pkiSchema, sshKeySchema } from '../../stored/schemas/key
 import { createSshKey, type SshHostKey, type SshKey } from '../pki/ssh-keys.ts';
 import { parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
+import { listRetired } from './retired-keys.ts';
+import { fingerprintOf } from '../pki/fingerprint.ts';
 import { readDeletedAt } from './tombstones.ts';
 import { seedOf } from '../../api/rotate-keys.ts';
 import { bundlePki, trustedKeys, trustedSshKeys } from '../pki/key-ring.ts';
@@ -124,14 +126,18 @@ export function createClusterSecrets(dependencies: {
     const [first, ring] = [await ensureKeyPair(uid, keyOf(uid, 'ssh'), () => createSshKey(`slipway-${name}`)), await findRing(uid)];
     return ring === undefined ? first.publicKey : trustedSshKeys(ring).join('\n');
   };
+  /** A manifest may still provide an authority that a former cluster has rotated out. */
+  const withoutRetired = async (provided: Partial<ClusterPki>): Promise<Partial<ClusterPki>> => {
+    const retired = await listRetired(store);
+    return Object.fromEntries(Object.entries(provided).filter(([, key]) => !retired.has(fingerprintOf(key))));
+  };
   const listSecretsKeys = async (uid: string) => values.list(keyOf(uid, 'secrets-keys', ''));
 
   return {
     ensureSshKey,
     listSecretsKeys,
     async ensureSecretsKeys(uid, number) {
-      // Derives the encryption keys for Secrets from a seed that no Machine gets. So even a store restored from an old backup derives the
-      // same keys, and can read the Secrets in newer backups.
+      // Each new key has a seed of its own. Earlier releases derived several keys from one seed, which their backups rely on.
       const name = seedOf(number) === 0 ? 'seed' : `seed-${seedOf(number)}`;
       const seed = await values.ensure(uid, keyOf(uid, 'secrets-keys', name), () => randomBytes(32).toString('base64'));
       const make = (): string => createHmac('sha256', Buffer.from(seed, 'base64')).update(String(number)).digest('base64');
@@ -141,7 +147,9 @@ export function createClusterSecrets(dependencies: {
     async ensure(identity, provided = {}) {
       // Creates the certificate authorities first, so that no SSH key is generated if that fails.
       await values.ensure(identity.uid, keyOf(identity.uid, 'pki'), async () =>
-        JSON.stringify(await createClusterPki(now(), await resolvePki(provided, resolveSecret), provided.validityDays)),
+        JSON.stringify(
+          await createClusterPki(now(), await withoutRetired(await resolvePki(provided, resolveSecret)), provided.validityDays),
+        ),
       );
       await ensureSshKey(identity);
     },

@@ -11,14 +11,11 @@ import { canonicalHash } from '../rollout/canonical-hash.ts';
 export type ClusterMark = Pick<ClusterState, 'operationCount' | 'revision' | 'version'> & {
   /** Template hashes of the Machines, by `keyOf`. */
   readonly templates: Readonly<Record<string, string>>;
-  /** Which keys the cluster has. Undefined in marks of 0.4.0 and earlier. */
-  readonly keys?: KeyAges;
+  /** `ring` is `changedAt` of the cluster's key ring. Undefined in marks of 0.4.0 and earlier. */
+  readonly keys?: { readonly ring: number };
   /** True if the cluster is protected from deletion, so that an older copy of the store does not end that. */
   readonly isProtected?: true;
 };
-
-/** `changedAt` of the key ring, and the number of the newest seed for Secrets' keys. Each grows with a rotation, and neither is secret. */
-export type KeyAges = { readonly ring: number; readonly seed: number };
 
 /** Shortens a Machine's name, because Kubernetes limits the size of annotations. */
 const keyOf = ({ name }: Machine): string => canonicalHash(name).slice(0, 8);
@@ -40,10 +37,14 @@ export function progressOf({ operationCount, revision, rollouts, operations, mac
   return JSON.stringify([operationCount, revision, rollouts?.said?.count, operations.map(({ phase }) => phase), ofMachines, keys]);
 }
 
+export const hasRetiredKeys = 'its keys were rotated, and the store has the old ones';
+
 /** What a cluster shows of itself. `answers` is false if its API does not tell whether it has a mark. `machines` may be unreadable too. */
 export type Shown = {
   readonly answers?: boolean;
   readonly mark?: ClusterMark;
+  /** True if the store uses a key that the list beside the backups names as rotated out. */
+  readonly usesRetiredKey?: boolean;
   readonly machines?: readonly Pick<FoundMachine, 'name' | 'role'>[];
 };
 
@@ -54,7 +55,7 @@ export type Shown = {
  */
 export function decideMovedOn(
   [before, state]: readonly [ClusterState, ClusterState],
-  { answers = true, mark, machines = [] }: Shown,
+  { answers = true, mark, usesRetiredKey, machines = [] }: Shown,
 ): { readonly action: 'hold' | 'trust'; readonly reasons: readonly string[] } {
   const known = new Set([before, state].flatMap(existingMachines).map(({ name }) => name));
   // Compares the operations first, because each continuation raises the version by more than a cluster may have gained.
@@ -63,6 +64,7 @@ export function decideMovedOn(
     ...(isMarkLater
       ? [`it has reached operation ${mark.operationCount} and revision ${mark.revision}, and the store knows an earlier state of it`]
       : []),
+    ...(usesRetiredKey ? [hasRetiredKeys] : []),
     ...(answers ? controlPlanesOf(machines) : machines).flatMap(({ name, role }) =>
       known.has(name) ? [] : [`the store does not know its ${role} Machine ${name}`],
     ),

@@ -20,7 +20,7 @@ export type BreakfixRequest = Caller & { readonly machine: string; readonly how:
 export function breakfix(state: ClusterState, request: BreakfixRequest, now: number): Decision {
   const { machine: name, how, actor, reason } = request;
   const { breakfix: tickets = [], ...others } = state;
-  const machine = tickets.find((ticket) => ticket.machine.name === name)?.machine;
+  const { machine, hasOldKeys } = tickets.find((ticket) => ticket.machine.name === name) ?? {};
   if (machine === undefined) return refuse('NotFound', `cluster ${state.identity.name} has no Machine ${name} in breakfix`);
   if (state.operations.some((operation) => hasRank(operation, 'deletion') && isOpen(operation))) {
     return refuse('Conflict', `cluster ${state.identity.name} is being deleted`);
@@ -29,6 +29,12 @@ export function breakfix(state: ClusterState, request: BreakfixRequest, now: num
     return refuse(
       'Conflict',
       `Machine ${name} was a control plane and is no longer an etcd member, so it cannot return to service. Resolve or retire it; another Machine has replaced it.`,
+    );
+  }
+  if (how === 'return' && hasOldKeys) {
+    return refuse(
+      'Conflict',
+      `Machine ${name} has missed a rotation and still trusts the old keys, so it cannot return to service. Copy what you need from its disk, then resolve or retire it.`,
     );
   }
   const { deletion: _before, returnsTo: _place, drained: _drained, ...rest } = machine;

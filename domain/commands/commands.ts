@@ -1,3 +1,4 @@
+import { hasRetiredKeys } from '../adopt/moved-on.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { findClusterRelease } from '../state/operations-of.ts';
 import { allowDataLoss } from './allow-data-loss.ts';
@@ -74,9 +75,9 @@ export function decide<Name extends CommandName>(
     return refuse('Conflict', `cluster ${cluster} is being released. To finish that: slipway release cluster ${cluster}`);
   }
   if (state?.movedOn !== undefined && name !== 'adopt') {
-    // A cluster whose keys the store lacks cannot be adopted, so these two must work without that.
-    const { movedOn: _movedOn, ...trusted } = state;
-    return name === 'delete' || name === 'release'
+    // A cluster whose keys the store lacks cannot be adopted, so these must work without that. A recovery needs to know all Machines.
+    const { movedOn, ...trusted } = state;
+    return name === 'delete' || name === 'release' || (name === 'recover' && movedOn.reasons.every((why) => why === hasRetiredKeys))
       ? commands[name](trusted, request, now)
       : refuseMovedOn(state.identity.name, state.movedOn);
   }

@@ -49,6 +49,7 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
   const changes = compareDesired(state.desired, restoredSpecification(state.desired, backup));
   const reasons = [
     request.isComplete ? 'the API stops, and comes back from a backup that is taken then: no write is lost' : lostWrites(backup),
+    ...(backup.keys?.reasons ?? []),
     ...decision.reasons,
     ...changes.map((change) => `back to the backup: ${describeChange(change)}`),
     webhooksNote,

@@ -16,7 +16,7 @@ import { startAll } from './step-plan.ts';
  */
 export function planRotation(state: ClusterState, operation: Operation): LanePlan {
   const rotation = nextRotation(state);
-  if (rotation === undefined || (hasRank(operation, 'recovery') && namesIn(rotation.to).length > 0)) return { start: [], waiting: [] };
+  if (rotation === undefined || hasRank(operation, 'recovery')) return { start: [], waiting: [] };
   const step = {
     kind: 'RotateKeys',
     purpose: 'keys',

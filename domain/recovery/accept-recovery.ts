@@ -18,7 +18,6 @@ import { type Restorable, restoredSpecification } from './restorable.ts';
 import { webhooksNote } from './webhooks/put-back.ts';
 import { rememberParts } from '../rollout/template-parts.ts';
 import { secretsKeyAfterRestore } from '../rollout/keep-keys.ts';
-import { keysAfterRestore } from '../rollout/rotate-keys.ts';
 import { rememberClaims } from '../state/former-claims.ts';
 import { atNewEndpoint } from './moved-hosts.ts';
 
@@ -55,7 +54,7 @@ export function acceptRecovery(
     ...kept,
     ...defined({ overrides: restorable.overrides }),
     desired,
-    ...(state.keys && { keys: keysAfterRestore(state.keys) }),
+    ...defined({ keys: restorable.keys?.state }),
     revision: state.revision + 1,
     infrastructureReady: state.infrastructureReady && layout.isEndpointDown !== true && layout.newEndpoint === undefined,
     published: {
@@ -106,7 +105,7 @@ export function lossesOfLost(
   return [
     `this installation does not manage cluster ${backup.cluster.name} yet, and takes it over from the backup (UID ${backup.cluster.uid}); make sure that no other installation still manages it`,
     lostWrites(backup),
-    'if keys were rotated after the backup and this store lacks the new ones, the old ones count again: rotate once more (docs/leaks.md)',
+    ...(backup.keys?.reasons ?? []),
     `etcd is restored on the backup's control planes that still answer; the cluster gets ${controlPlane.replicas} in all, and ${workers} workers, including those from the backup that still run`,
     'Machines that are newer than the backup leave the cluster; in Docker their disks are deleted, unless the API shows a volume there',
     webhooksNote,

@@ -78,6 +78,7 @@ function lossesOnto({ name, checked, answers, allowClone }: RecoverOntoRequest, 
     allowClone
       ? `certificate authorities and service-account keys are new: kubeconfigs, certificates and tokens of ${other} do not work for ${name}, nor the other way round`
       : `certificate authorities and service-account keys are those of ${other}, which must never run again: its credentials also work for ${name}`,
+    ...(allowClone ? [] : (backup.keys?.reasons ?? [])),
     answers
       ? `${other} answers at ${source.endpoint}, and is not touched`
       : `${other} does not answer at ${source.endpoint} nor on ${source.hostAddress}; Slipway cannot see whether it runs elsewhere`,

@@ -66,7 +66,8 @@ type Situation = {
 };
 
 /** Decides which Machines a recovery reuses and which it drops, or that it could not finish. The reasons are for the user to confirm. */
-export function decideRecovery(state: ClusterState, backup: Restorable, survey: RecoverySurvey): RecoveryDecision {
+export function decideRecovery(state: ClusterState, backup: Restorable, found: RecoverySurvey): RecoveryDecision {
+  const survey: RecoverySurvey = { ...found, ...(backup.keys?.resetsMachines && { hasOtherKeys: true }) };
   const newEndpoint = findNewEndpoint(state, survey);
   const situation = { state, backup, survey, newEndpoint, desired: restoredSpecification(state.desired, backup) };
   const machines = state.machines.map((machine) => {
@@ -228,7 +229,7 @@ function describeLayout(
       ? []
       : [`etcd is restored in place on ${controlPlanes.join(', ')}; changes by hand to kubeadm's files there are lost`]),
     ...changes,
-    ...(survey.hasOtherKeys ? ["the Machines go back to the backup's keys, and all Pods restart"] : []),
+    ...(survey.hasOtherKeys ? ['all Machines get other keys than they have now, so all Pods restart'] : []),
     ...state.machines
       .filter((machine) => hasMoved(survey, machine) && reused.some(({ name }) => name === machine.name))
       .map(({ name, address }) => `${name} moves from ${address} to ${survey.addresses?.[name]}, with its Node and volumes`),

@@ -1,4 +1,6 @@
 import { defined } from '../../api/defined.ts';
+import { keepKeys, secretsKeyAfterRestore } from '../rollout/keep-keys.ts';
+import { wantedPublished } from '../rollout/published.ts';
 import { startOperation } from '../state/accept-command.ts';
 import { newCluster } from '../state/new-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -26,10 +28,15 @@ export function recoveredCluster(request: {
 }): ClusterState {
   const { placement, restorable, from, backupSchedule, patchSchedule, changeRequest } = request;
   const { id, createdAt, kubernetesVersion } = restorable;
-  const desired = atVersions(restorable.desired, kubernetesVersion);
+  const { keys } = restorable;
+  const desired = keepKeys(atVersions(restorable.desired, kubernetesVersion), keys?.numbers ?? restorable.desired);
+  const secretsKey = secretsKeyAfterRestore(desired, restorable.desired);
   const state: ClusterState = {
     ...newCluster({ placement, desired, now: changeRequest.now }),
     ...defined({ backupSchedule, patchSchedule }),
+    // A rotation that the other cluster had yet to make is due in its replacement. A clone has no key of the other.
+    ...(from.keys === 'kept' && keys?.state && { keys: keys.state }),
+    ...(secretsKey === 'changing' && { published: { ...wantedPublished(desired, desired.controlPlane), secretsKey } }),
     // The backup's etcd snapshot already contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,
     recovery: { backup: { id, createdAt, kubernetesVersion }, from, acceptedAt: changeRequest.now, lost: [], stopped: true },

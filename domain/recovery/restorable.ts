@@ -6,6 +6,8 @@ import { type Machine, joinedControlPlanes } from '../state/machine.ts';
 import type { Recovery } from '../state/recovery.ts';
 import { keepSchedule } from '../backup/wanted-schedule.ts';
 import { goBack } from '../commands/go-back.ts';
+import { keepKeys } from '../rollout/keep-keys.ts';
+import type { NewestKeys } from './newest-keys.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { isReachedAtMachine } from '../../api/own-endpoint.ts';
 
@@ -18,6 +20,8 @@ export type Restorable = Recovery['backup'] & {
   readonly beforeAddons?: true;
   /** Kubernetes version of each Machine that had joined, by name. Undefined: not known. */
   readonly nodes?: Readonly<Record<string, string>>;
+  /** The keys that the restored cluster gets. Undefined: it is managed here, and keeps those that it has. */
+  readonly keys?: NewestKeys;
 };
 
 /**
@@ -36,7 +40,7 @@ export function atVersions(desired: DesiredCluster, version: string): DesiredClu
 export function restoredSpecification(current: DesiredCluster, backup: Restorable): DesiredCluster {
   const { endpoint, runtime, firewall } = current;
   const { endpoint: _former, ...rest } = atVersions(goBack(keepSchedule(backup.desired, current), current), backup.kubernetesVersion);
-  const desired = { ...rest, ...defined({ endpoint, runtime, firewall }) };
+  const desired = { ...keepKeys(rest, backup.keys?.numbers ?? rest), ...defined({ endpoint, runtime, firewall }) };
   return isReachedAtMachine(desired) ? { ...desired, controlPlane: { ...desired.controlPlane, replicas: 1 } } : desired;
 }
 

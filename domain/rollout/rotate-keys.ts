@@ -1,7 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { countRotations, KEY_NAMES, ROTATED_KEYS, type KeyName, type Rotations } from '../../api/rotate-keys.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { type KeyRotation, type KeyState } from '../state/key-rotation.ts';
+import type { KeyRotation } from '../state/key-rotation.ts';
 import type { Step } from '../state/step.ts';
 
 /** Returns the rotation with the phase that must run next. Undefined: the cluster has the keys that its manifest asks for. */
@@ -37,12 +37,18 @@ export function endsOldKeys(rotation: KeyRotation | undefined): boolean {
   return rotation?.phase === 'distrust' && !rotation.isBack && !rotation.isFinal;
 }
 
+/** A new rotation drops the approval of the one before it. Machines in breakfix miss the end of the old keys. */
 export function recordPhaseStarted(state: ClusterState): ClusterState {
   const rotation = nextRotation(state);
   if (rotation === undefined) return state;
+  const { keys, rollouts, breakfix } = state;
+  const approvals = keys?.rotation === undefined ? rollouts?.approvals?.filter(({ gate }) => gate !== 'old-keys') : undefined;
+  const isMissed = endsOldKeys(rotation) && (rotation.to.ca ?? rotation.to.ssh) !== undefined;
   return {
     ...state,
-    keys: { rotated: {}, ...state.keys, rotation: { ...rotation, ...(rotation.phase === 'distrust' && { isFinal: true }) } },
+    keys: { rotated: {}, ...keys, rotation: { ...rotation, ...(rotation.phase === 'distrust' && { isFinal: true }) } },
+    ...(approvals && { rollouts: { ...rollouts, approvals } }),
+    ...(isMissed && breakfix && { breakfix: breakfix.map((ticket) => ({ ...ticket, hasOldKeys: true })) }),
   };
 }
 
@@ -68,11 +74,6 @@ export function recordPhaseDone(state: ClusterState, _step: Step, { visited, rev
     case 'clean':
       return { ...state, keys: { rotated: rotation.isBack ? rotated : { ...rotated, ...rotation.to } } };
   }
-}
-
-/** Returns the state of the keys after etcd has gone back to a backup. The keys stay, but the snapshot's ConfigMaps may have older ones. */
-export function keysAfterRestore({ rotated, rotation }: KeyState): KeyState {
-  return { rotated, rotation: rotation ?? { to: {}, phase: 'clean', isFinal: true } };
 }
 
 /** Returns why a cluster cannot get these numbers in `rotateKeys`; undefined if it can. */

@@ -9,6 +9,8 @@ export type BreakfixTicket = {
   readonly reason: string;
   /** Last lines of the Machine's system journal, oldest first. Undefined: the Machine could not be read. */
   readonly journal?: readonly string[];
+  /** True if the Machine has missed a rotation, and so trusts an authority or SSH key that the cluster has dropped. */
+  readonly hasOldKeys?: true;
 };
 
 type WithTickets = { readonly machines: readonly Machine[]; readonly breakfix?: readonly BreakfixTicket[] };

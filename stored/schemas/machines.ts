@@ -74,6 +74,7 @@ export const breakfixTicket = objectOf<BreakfixTicket>()({
   actor: z.string(),
   reason: z.string(),
   journal: lines.exactOptional(),
+  hasOldKeys: flag,
 });
 
 const namedEndpoint = objectOf<NamedEndpoint>()({

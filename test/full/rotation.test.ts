@@ -1,18 +1,21 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import type { Installation } from '../e2e/harness/installation.ts';
 import { getNodes, isReady, kubectlFor, type Kubectl } from '../e2e/harness/kubectl.ts';
 import { loseInstallation } from '../e2e/harness/lose-installation.ts';
 import { writeManifest } from '../e2e/harness/manifest.ts';
 import { untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines } from '../e2e/harness/views.ts';
-import { stealKeys, tryAtApi } from './old-keys.ts';
+import { opens, stealKeys, tryAtApi } from './old-keys.ts';
 
 /** Rotations of keys in Docker, on the smallest cluster that has a worker. The tests build on each other. */
 
 const installed = useInstallation('rotation-docker');
 const cluster = 'e2e-keys';
+const etcdctl =
+  'etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/peer.crt --key /etc/kubernetes/pki/etcd/peer.key';
 let kubectl: Kubectl;
 let stolen: Awaited<ReturnType<typeof stealKeys>>;
 
@@ -23,10 +26,11 @@ async function apply(rotateKeys: object | undefined, ...flags: readonly string[]
   return installed().run(['apply', '--yes', '-f', '-', ...flags], { stdin });
 }
 
-async function findOpen(): Promise<readonly string[]> {
-  const server = /server: (\S+)/.exec(await readFile(join(installed().home.root, `${cluster}.kubeconfig`), 'utf8'))?.[1] ?? '';
-  return tryAtApi(stolen, server, kubectl);
+async function serverOf({ home }: Installation, name: string): Promise<string> {
+  return /server: (\S+)/.exec(await readFile(join(home.root, `${name}.kubeconfig`), 'utf8'))?.[1] ?? '';
 }
+
+const findOpen = async () => tryAtApi(stolen, await serverOf(installed(), cluster), kubectl);
 
 const untilGate = () =>
   untilTrue('the gate', async () => (await installed().succeed(['describe', 'cluster', cluster])).includes('--gate old-keys'), {
@@ -98,19 +102,47 @@ test('single keys are replaced while Machines are replaced and added, and cannot
   expect(await apply({ ca: 0 })).toMatchObject({ stderr: expect.stringContaining('cannot go back') });
 });
 
-test('without the store, a recovery takes the same Machines back to the keys of an older backup', { timeout: 25 * 60_000 }, async () => {
+test('no recovery from an older backup trusts its keys again', { timeout: 25 * 60_000 }, async () => {
+  await kubectl('create', 'secret', 'generic', 'kept', '--from-literal=word=sesame');
+  const token = (await kubectl('create', 'token', 'default', '--duration=2h')).trim();
   const backup = (await installed().succeed(['backup', 'create', cluster])).trim();
+  stolen = await stealKeys(installed(), cluster, backup);
   const before = (await getMachines(installed(), cluster)).map(({ name }) => name);
-  await apply({ ca: 2, etcdCa: 1, ssh: 2 }, '--detach');
+  const expectOnlyNewKeys = async (installation: Installation, name: string): Promise<void> => {
+    kubectl = await kubectlFor(installation, name);
+    const server = await serverOf(installation, name);
+    const opensWithToken = await opens(`${server}/api`, { headers: { authorization: `Bearer ${token}` } });
+    expect([await tryAtApi(stolen, server, kubectl), opensWithToken]).toEqual([[], false]);
+    expect(await kubectl('get', 'secret/kept', '-o', 'jsonpath={.data.word}')).toBe(btoa('sesame'));
+    const maps = await kubectl('get', 'configmaps', '-A', '-o', 'json');
+    for (const { certificatePem } of [stolen.pki.ca, stolen.pki.frontProxyCa]) expect(maps).not.toContain(certificatePem.split('\n')[1]);
+    const [pod = ''] = (await kubectl('-n', 'kube-system', 'get', 'pods', '-l', 'component=etcd', '-o', 'name')).split('\n');
+    const stored = await kubectl('-n', 'kube-system', 'exec', pod, '--', ...etcdctl.split(' '), 'get', '/registry/secrets/default/kept');
+    expect(Object.keys(stolen.secretsKeys ?? {})).not.toContain(/secretbox:v1:key-(\d+)/.exec(stored)?.[1] ?? '1');
+    await expectServing();
+  };
+  expect(await opens(`${await serverOf(installed(), cluster)}/api`, { headers: { authorization: `Bearer ${token}` } })).toBe(true);
+  await apply({ all: 1 }, '--detach');
   await untilGate();
   await installed().succeed(['approve', 'cluster', cluster, '--gate', 'old-keys', '--reason', 'a test']);
   await installed().succeed(['watch', 'cluster', cluster]);
 
+  // Neither the store nor a backup has the new keys, so the same Machines get others.
+  const listed = await installed().succeed(['backup', 'list', cluster]);
+  for (const id of listed.match(/\d{8}-\d{6}-\w{6}/g)?.filter((each) => each > backup) ?? []) {
+    await installed().succeed(['backup', 'delete', cluster, id, '--yes']);
+  }
   const { installation, key } = await loseInstallation(installed());
   const { code, stdout, stderr } = await installation.run(['recover', `cluster/${cluster}`, '--backup', backup, '--key', key, '--yes']);
-
-  expect([code, stdout + stderr]).toEqual([0, expect.stringMatching(/old\s+ones\s+count\s+again/)]);
+  expect([code, stdout + stderr]).toEqual([0, expect.stringMatching(/Slipway\s+makes\s+others/)]);
   expect((await getMachines(installation, cluster)).map(({ name }) => name)).toEqual(before);
-  kubectl = await kubectlFor(installation, cluster);
-  await expectServing();
+  await installation.succeed(['watch', 'cluster', cluster]);
+  await expectOnlyNewKeys(installation, cluster);
+
+  // The new cluster takes them from the last backup of the deleted one.
+  const authority = await kubectl('get', 'configmap/kube-root-ca.crt', '-o', 'jsonpath={.data}');
+  await installation.succeed(['delete', 'cluster', cluster, '--yes']);
+  await installation.succeed(['recover', `cluster/${cluster}-new`, '--from', backup, '--yes']);
+  await expectOnlyNewKeys(installation, `${cluster}-new`);
+  expect(await kubectl('get', 'configmap/kube-root-ca.crt', '-o', 'jsonpath={.data}')).toBe(authority);
 });

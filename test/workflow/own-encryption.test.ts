@@ -41,5 +41,5 @@ test("a cluster leaves its own encryption for Slipway's keys only by the advised
 
   await change(own(identity, aescbc('one')));
   await change(withKey(plain, 0));
-  expect((await change(withKey(plain, 1))).published?.secretsKey).toBe('1');
+  expect((await change(withKey(plain, 1))).published?.secretsKey).toBe('10001');
 });

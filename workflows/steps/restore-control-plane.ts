@@ -1,8 +1,11 @@
+import { isCancellation } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { controlPlanesOf } from '../../domain/state/machine.ts';
 import { isDropped, isReused } from '../../domain/state/recovery.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
+import { toEvidence } from '../details/evidence.ts';
 import { apiServerBackends } from './api-server-backends.ts';
 import { bootstrapMachine } from './bootstrap-machine.ts';
 import { finishNode } from './finish-node.ts';
@@ -36,6 +39,7 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
       result = await setWebhooksAside();
       // Skippable, because an admission policy of the snapshot may refuse bindings. The health watch then catches up.
       await run.skippable('kubeconfigs', ({ quick }) => quick.restoreKubeconfigs({ ...clusterScope(input), ...defined({ from }) }));
+      if (abilitiesOf(input.desired.controlPlane.infrastructure).hasApi) await publishAuthorities(input, run);
       await updateRestoredNodes(input, run);
       if (from !== undefined) {
         const { apiServerPort } = input.desired.network;
@@ -56,6 +60,17 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
     );
     return { ...result, ...(data?.known === true && { data: data.value }) };
   });
+}
+
+/** Takes authorities that the cluster no longer has out of the snapshot's ConfigMaps. A refusal by the API must not block the recovery. */
+async function publishAuthorities(input: StepInput<'RestoreControlPlane'>, run: StepRun): Promise<void> {
+  try {
+    await run.phase('keys in ConfigMaps', ({ quick }) => quick.publishAuthorities(clusterScope(input)));
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    const name = 'kube-system/extension-apiserver-authentication';
+    run.warn([`ConfigMap ${name} may list former authorities; delete it: ${toEvidence(error, input.stepId).message}`]);
+  }
 }
 
 /**

@@ -1,4 +1,4 @@
-import { sleep } from '@temporalio/workflow';
+import { isCancellation, sleep } from '@temporalio/workflow';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { restartedForKeys } from '../../domain/kubeadm/key-scripts.ts';
 import { namesIn } from '../../domain/rollout/rotate-keys.ts';
@@ -7,6 +7,7 @@ import { controlPlanesOf } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
 import { backupCluster } from '../backup/backup-cluster.ts';
+import { toEvidence } from '../details/evidence.ts';
 import type { StepRun } from './perform-step.ts';
 import { clusterScope } from './step-context.ts';
 import { runStep } from './step-run.ts';
@@ -29,8 +30,9 @@ export async function rotateKeys(input: Input): Promise<StepReport> {
     if (phase === 'review') return { review: await review(input, run, hasApi) };
     if (phase !== 'clean') await visitMachines(input, run);
     if (hasApi && (phase === 'trust' || phase === 'clean')) {
-      await run.phase('keys in ConfigMaps', ({ quick }) => quick.publishAuthorities(task));
+      await run.phase('keys in ConfigMaps', ({ quick }) => quick.publishAuthorities(clusterScope(input)));
     }
+    if (phase === 'clean' && namesIn(to).length > 0) await backUpSettled(input, run);
     return { visited: machines.map(({ uid }) => uid), did: `finished the phase ${phase}` };
   });
 }
@@ -57,16 +59,23 @@ async function visitMachines(input: Input, run: StepRun): Promise<void> {
 
 /** Takes a backup too, because no earlier one has the keys that the cluster will trust. */
 async function review(input: Input, run: StepRun<'backup'>, hasApi: boolean): Promise<KeyRotation['review']> {
-  const { desired, rotation, identity } = input;
+  const { desired, rotation } = input;
   const task = { ...clusterScope(input), desired, rotation };
   const dependents = hasApi ? await run.phase('users of the old keys', ({ delivery }) => delivery.reviewKeys(task)) : [];
-  const backup = {
-    cluster: identity.name,
-    uid: identity.uid,
-    origin: 'manual',
-    actor: 'slipway',
-    reason: 'the cluster has new keys',
-  } as const;
-  await run.skippable('backup', () => backupCluster(backup));
+  await run.skippable('backup', () => backUp(input, 'the cluster has new keys'));
   return { dependents, restartedPods: desired.rotateKeys?.restartPods === true };
+}
+
+/** Takes a backup with only the remaining keys, from which an older store gets them. A failure only warns, because the rotation is over. */
+async function backUpSettled(input: Input, run: StepRun): Promise<void> {
+  try {
+    await run.phase('backup', () => backUp(input, 'the rotation of keys has ended'), 'none');
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    run.warn([`no backup was taken after the rotation: ${toEvidence(error, input.stepId).message}`]);
+  }
+}
+
+function backUp({ identity }: Input, reason: string) {
+  return backupCluster({ cluster: identity.name, uid: identity.uid, origin: 'manual', actor: 'slipway', reason });
 }

@@ -229,11 +229,11 @@ test('a recovery from the older backup keeps the new keys', slowly, async () => 
   await expectOnlyNewKeys();
 });
 
-test('if the store is lost too, the recovery says that the old keys count again', slowly, async () => {
+test('if the store is lost too, the recovery takes the keys of the newest backup', slowly, async () => {
   const { installation, key } = await loseInstallation(installed());
   const recovered = await installation.run(['recover', `cluster/${cluster}`, '--backup', backup, '--key', key, '--yes']);
   note(recovered.stdout + recovered.stderr);
-  expect([recovered.code, recovered.stdout + recovered.stderr]).toEqual([0, expect.stringMatching(/old\s+ones\s+count\s+again/)]);
+  expect([recovered.code, recovered.stdout + recovered.stderr]).toEqual([0, expect.stringMatching(/rotated\s+after\s+this\s+backup/)]);
   kubectl = await kubectlFor(installation, cluster);
-  expect([await findOpen(), (await getNodes(kubectl)).map(isReady)]).toEqual([everyKey, [true, true, true]]);
+  expect([await findOpen(), (await getNodes(kubectl)).map(isReady)]).toEqual([[], [true, true, true]]);
 });

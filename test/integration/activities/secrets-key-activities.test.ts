@@ -27,6 +27,7 @@ function controlPlanes(first: number) {
   });
   const activities = createSecretsKeyActivities({
     bootstrapper: createKubeadmBootstrapper(runner),
+    retired: { add: async () => undefined },
     workload: { rewriteSecrets: async () => undefined },
     secrets: { ensureSecretsKeys: async (_uid, key) => Object.assign(keys, key === 0 ? {} : { [key]: 'secret' }) },
   });

@@ -4,6 +4,7 @@ import { vi } from 'vitest';
 import { createBackupRequestActivities } from '../../../activities/entry/backup-request-activities.ts';
 import { backupKeyOf, createBackupCatalog } from '../../../activities/backup/backup-catalog.ts';
 import type { BackupKey } from '../../../activities/backup/backup-key.ts';
+import { createRetiredKeys } from '../../../activities/backup/retired-keys.ts';
 import { createBackupKeys } from '../../../activities/backup/backup-keys.ts';
 import { createDirectoryDestination } from '../../../activities/backup/directory-destination.ts';
 import { createRecoveryRequestActivities } from '../../../activities/entry/recovery-request-activities.ts';
@@ -42,6 +43,7 @@ export async function openBackups() {
     destination,
     catalog,
     keys,
+    retired: createRetiredKeys(store, destination),
     schedules,
     copies: createBackupCopies(store),
     drills: createDrillRecords(store),

@@ -19,10 +19,11 @@ const added = vi.fn<IssuedKubeconfigs['add']>();
 const unused = () => Promise.reject(new Error('issuing needs neither the cluster nor other records'));
 const activities = createKubeconfigActivities({
   now: () => now,
-  secrets: { resolveSecret: async (ref) => `text-of-${ref}` },
+  secrets: { resolveSecret: async (ref) => `text-of-${ref}`, loadKeyRing: unused },
+  retired: { exchange: unused, list: unused },
   box: { unseal: () => new Uint8Array() },
   kubeconfigs: { add: added, list: unused, listClusters: unused, markWithdrawn: unused, forget: unused },
-  records: { load: unused },
+  records: { load: async () => undefined },
   marks: { list: unused, add: unused },
   backUpRevocation: unused,
   grantHistory: async () => [],

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import type { RotateKeys } from '../../../../api/rotate-keys.ts';
 import { approve } from '../../../../domain/commands/approve.ts';
+import { breakfix } from '../../../../domain/commands/breakfix.ts';
 import { decideRestarts, type RotatedPod } from '../../../../domain/drain/decide-restarts.ts';
-import { keysAfterRestore, nextRotation, recordPhaseDone } from '../../../../domain/rollout/rotate-keys.ts';
+import { nextRotation, recordPhaseDone } from '../../../../domain/rollout/rotate-keys.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { runningSteps } from '../../../../domain/state/plan-parts.ts';
 import { accepted } from '../support/clusters.ts';
@@ -37,6 +38,19 @@ test('the old keys end only after an approval, and each rotation needs its own',
   expect(run(accepted(apply(ended.state, { ca: 1, all: 1 }))).phases).toEqual(gated.phases);
 });
 
+test('a second rotation that is asked for at the gate of the first waits at its own', () => {
+  const { phases, state } = run(approved(accepted(apply(run(begun).state, { ca: 2 }))));
+  expect([phases, state.keys?.rotated]).toEqual([['distrust', 'clean', 'trust', 'use', 'renew', 'review'], { ca: 1 }]);
+});
+
+test('a Machine that was in breakfix when the old authority was distrusted cannot return', () => {
+  const gated = run(begun).state;
+  const tickets = gated.machines.slice(-1).map((machine) => ({ machine: { ...machine, name: 'aside' }, since: 0, actor, reason: 'hung' }));
+  const returning = (state: ClusterState) => breakfix(state, { machine: 'aside', how: 'return', actor }, later).action;
+  const aside = { ...gated, breakfix: tickets };
+  expect([returning(aside), returning(run(approved(aside)).state)]).toEqual(['accept', 'refuse']);
+});
+
 test.for([
   ['trust', ['distrust back', 'clean back']],
   ['renew', ['use back', 'renew back', 'distrust back', 'clean back']],
@@ -57,10 +71,6 @@ test('a phase runs again if a Machine has joined meanwhile', () => {
   const after = (machines: ClusterState['machines']) =>
     step && nextRotation(recordPhaseDone(state, step, { visited: machines.map(({ uid }) => uid) }, later))?.phase;
   expect([after(state.machines.slice(1)), after(state.machines)]).toEqual(['use', 'renew']);
-});
-
-test("a restore keeps the keys, and takes the old authorities out of the snapshot's ConfigMaps", () => {
-  expect(keysAfterRestore({ rotated: { ca: 1 } })).toMatchObject({ rotated: { ca: 1 }, rotation: { phase: 'clean' } });
 });
 
 const pod = (name: string, fields: Partial<RotatedPod> = {}): RotatedPod => ({
