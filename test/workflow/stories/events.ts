@@ -326,13 +326,21 @@ const remembered = {
   },
 } satisfies Record<string, Event>;
 
+const rotate = edit(({ keys = firstKeys }, { choice }) => {
+  const name = choose(['all', 'ca', 'serviceAccount', 'secrets'] as const, choice) ?? 'all';
+  return { keys: { ...keys, rotateKeys: { ...keys.rotateKeys, [name]: (keys.rotateKeys[name] ?? 0) + 1 } } };
+});
+const giveUpOldKeys = run((name) => `approve cluster ${name} --gate old-keys --reason leak`);
+
 const ofKeys = {
-  'rotate keys': edit(({ keys = firstKeys }, { choice }) => {
-    const name = choose(['all', 'ca', 'serviceAccount', 'secrets'] as const, choice) ?? 'all';
-    return { keys: { ...keys, rotateKeys: { ...keys.rotateKeys, [name]: (keys.rotateKeys[name] ?? 0) + 1 } } };
-  }),
+  'rotate keys': rotate,
+  'give up the old keys': giveUpOldKeys,
+  'rotate keys to the end': async (turn) => {
+    await rotate(turn);
+    await turn.story.settle();
+    await giveUpOldKeys(turn);
+  },
   'change the key for Secrets': edit(({ keys = firstKeys }) => ({ keys: { ...keys, secretsKey: keys.secretsKey + 1 } })),
-  'give up the old keys': run((name) => `approve cluster ${name} --gate old-keys --reason leak`),
   'recover from any backup': async ({ story, cluster, choice }) => {
     const id = choose(cluster.belongings.backups, choice);
     return id && story.slipway(`recover cluster/${cluster.name} --backup ${id}`);
@@ -368,5 +376,5 @@ export const eventNames = {
   others: namesOf({ ...settings, ...rareCommands, ...surroundings }),
   ofKubectl: namesOf(ofKubectl),
   ofFleets: namesOf(ofFleets),
-  ofKeys: [...namesOf(ofKeys), 'rotate keys', 'give up the old keys', 'give up the old keys', 'recover', 'abort', 'faults end'] as const,
+  ofKeys: [...namesOf(ofKeys), 'rotate keys', 'recover from any backup', 'recover', 'abort', 'faults end'] as const,
 };
