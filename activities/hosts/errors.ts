@@ -162,6 +162,8 @@ export class PlannedHostError extends FinalError {
   }
 }
 
+const some = (all: readonly string[]): string => `${all.slice(0, 4).join('; ')}${all.length > 4 ? `; and ${all.length - 4} more` : ''}`;
+
 export class FirewallTakenBackError extends FinalError {
   override readonly name = takenBackError;
   /** The message without its advice for an operation. */
@@ -176,7 +178,6 @@ export class FirewallTakenBackError extends FinalError {
     readonly lost: readonly string[];
     readonly isFirst: boolean;
   }) {
-    const some = (all: readonly string[]): string => `${all.slice(0, 4).join('; ')}${all.length > 4 ? `; and ${all.length - 4} more` : ''}`;
     const why = `with the new firewall on ${some(hosts)}, this no longer held: ${some(lost)}. Slipway has taken it back, and ${isFirst ? 'no host has a firewall' : 'the hosts have their former rules'}. If the cluster talks from addresses that its hosts do not have, as behind NAT or a load balancer, name them in trustedNetworks or apiNetworks of the ClusterSafeguards`;
     super(`${why}. To do without, set firewall: false there. If something else was at fault, retry.`);
     this.why = why;

@@ -4,6 +4,7 @@ import { firewallOf, listMachineAddresses, renderRules } from '../../domain/host
 import type { Host, HostEntry } from '../../domain/hosts/host.ts';
 import { installTools } from '../../domain/hosts/system/linux.ts';
 import { firstLine } from '../../domain/printable.ts';
+import { sshErrors } from '../../domain/progress/outlast-failure.ts';
 import { listUnsteady, mayCatchUp } from '../../domain/rollout/firewall-change.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
@@ -11,7 +12,6 @@ import { ClusterCache } from '../runtime/cluster-cache.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
 import type { FirewallRequest, Machines } from '../seams/machines.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
-import { SshError } from '../ssh/errors.ts';
 import { admitHosts, sideBySide, surveyAddresses } from './admit-hosts.ts';
 import { FirewallTakenBackError } from './errors.ts';
 import { tryRules } from './firewall-trial.ts';
@@ -80,7 +80,7 @@ async function changeFirewall(
       await installNft(deps, entry.host, signal);
       rules.set(entry, text);
     } catch (error) {
-      if (signal.aborted || error instanceof SshError) throw error;
+      if (signal.aborted || (error instanceof Error && sshErrors.includes(error.name))) throw error;
       const reason = 'it lacks nft or a kernel with nftables, and Slipway cannot install them';
       behind.set(entry.host.name, { reason, retryAt: Date.now() + installAgainMs });
     }

@@ -1,7 +1,6 @@
 import { isIP } from 'node:net';
 import type { V1Node, V1Pod } from '@kubernetes/client-node';
 import ipaddr from 'ipaddr.js';
-import type { ObjectQuery } from '../../api/cluster-check.ts';
 import { UnknownKindError } from './object-api.ts';
 import { list, type Reading } from './read-data.ts';
 
@@ -44,23 +43,25 @@ export async function readNodeAddresses(reading: Reading) {
 
 export type NodeAddresses = Awaited<ReturnType<typeof readNodeAddresses>>[number];
 
+const podNetworkKinds = [
+  { apiVersion: 'crd.projectcalico.org/v1', kind: 'IPPool' },
+  { apiVersion: 'cilium.io/v2', kind: 'CiliumNode' },
+];
+type PodNetworkObject = { readonly spec?: { readonly cidr?: string; readonly ipam?: { readonly podCIDRs?: readonly string[] } } };
+
 /**
  * Returns the networks from which the add-on really gives Pods their addresses; none contains another. Leaves out a network that contains
  * a Node, such as a pool that only keeps Calico from masquerading, because it would admit the Node's neighbours.
  */
 export async function readPodNetworks(reading: Reading, nodes: readonly NodeAddresses[]): Promise<readonly string[]> {
-  const ifInstalled = <T>(query: ObjectQuery, keep: (object: T) => readonly string[]) =>
-    list(reading, query, keep).catch((error: unknown) => {
-      if (error instanceof UnknownKindError) return [];
-      throw error;
-    });
-  const ofAddons = await Promise.all([
-    ifInstalled({ apiVersion: 'crd.projectcalico.org/v1', kind: 'IPPool' }, ({ spec }: { spec?: { cidr?: string } }) => [spec?.cidr ?? '']),
-    ifInstalled(
-      { apiVersion: 'cilium.io/v2', kind: 'CiliumNode' },
-      ({ spec }: { spec?: { ipam?: { podCIDRs?: readonly string[] } } }) => spec?.ipam?.podCIDRs ?? [],
+  const ofAddons = await Promise.all(
+    podNetworkKinds.map((query) =>
+      list(reading, query, ({ spec }: PodNetworkObject) => spec?.ipam?.podCIDRs ?? [spec?.cidr ?? '']).catch((error: unknown) => {
+        if (error instanceof UnknownKindError) return [];
+        throw error;
+      }),
     ),
-  ]);
+  );
   const texts = new Set([...ofAddons.flat(), ...nodes.flatMap(({ podNetworks }) => podNetworks)]);
   const own = nodes.flatMap(({ addresses }) => addresses.map((address) => ipaddr.parse(address)));
   const networks = [...texts]

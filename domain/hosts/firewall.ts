@@ -78,9 +78,10 @@ export function renderRules(settings: FirewallSettings, { host, claim }: HostEnt
 export function parseNetworks(rules: string): Firewall {
   const [trusted = ''] = rules.split('udp dport');
   const [, api] = rules.split('@logins6 return');
-  const list = (part: string) => [...part.matchAll(/ saddr ([^@\s]+) return/g)].map(([, network = '']) => network);
-  return { ...withoutEmpty({ trustedNetworks: list(trusted) }), ...(api !== undefined && { apiNetworks: list(api) }) };
+  return { ...withoutEmpty({ trustedNetworks: listAdmitted(trusted) }), ...(api !== undefined && { apiNetworks: listAdmitted(api) }) };
 }
+
+const listAdmitted = (part: string) => [...part.matchAll(/ saddr ([^@\s]+) return/g)].map(([, network = '']) => network);
 
 const admit = (network: string): string => `${network.includes(':') ? 'ip6' : 'ip'} saddr ${network} return`;
 

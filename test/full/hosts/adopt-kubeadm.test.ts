@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
@@ -114,14 +114,6 @@ const strangerReaches = async (index: number): Promise<boolean> =>
   (await on(2, `timeout 2 bash -c 'exec 3<>/dev/tcp/${addressOf(index)}/10250' && echo yes`)).endsWith('yes');
 const patient = { timeout: 180_000, interval: 2000 };
 
-async function applySafeguards(spec: object): Promise<string> {
-  const safeguards = { apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterSafeguards', metadata: { name: cluster } };
-  const stdin = `${await readFile(manifest, 'utf8')}---\n${JSON.stringify({ ...safeguards, spec: { clusterName: cluster, ...spec } })}`;
-  const { code, stderr } = await installed().run(['apply', '--yes', '-f', '-'], { stdin });
-  expect(code, stderr).toBe(0);
-  return stderr;
-}
-
 test('adopting a kubeadm cluster restarts nothing, and a firewall that cuts its Pods off is taken back, even without a worker', async () => {
   const installation = installed();
   // The worker sends its Pods' traffic from an address that no host has, as behind NAT.
@@ -163,13 +155,14 @@ test('adopting a kubeadm cluster restarts nothing, and a firewall that cuts its 
   expect([again.code, again.stderr]).toEqual([12, expect.stringContaining('under management')]);
 });
 
+const connect = (to: string) => `if timeout 3 bash -c 'exec 3<>/dev/tcp/${to}'; then echo reached; else echo cut ${to}; fi`;
+
 test("the firewall cuts no connection, also from a host's second address, and locks a stranger out", async () => {
   await on(1, `ip address add ${spareAddress(99)}/32 dev eth0`);
   const overrides = JSON.stringify({ spec: { nodeName: names[0], tolerations: [{ operator: 'Exists' }] } });
   await plain.kubectl(`run target --image=${probeImage} --overrides='${overrides}'`);
   await plain.kubectl('wait pod/target --for=condition=Ready --timeout=3m');
   const pod = await plain.kubectl('get pod target -o jsonpath={.status.podIP}');
-  const connect = (to: string) => `if timeout 3 bash -c 'exec 3<>/dev/tcp/${to}'; then echo reached; else echo cut ${to}; fi`;
   const probing = (targets: readonly string[]) =>
     `for _ in $(seq 2000); do [ ! -e /run/enough ] || break; ${targets.map(connect).join('; ')}; sleep 0.1; done | sort -u`;
   const probes = Promise.all([
@@ -220,24 +213,6 @@ test("the firewall admits a Node that is no Machine and Calico's pools, for as l
   expect(await on(0, 'nft list table inet slipway')).toMatch(/10\.99\.0\.0\/16[^]*fd00:99::\/64/);
   await plain.kubectl('delete node by-hand');
   await expect.poll(() => strangerReaches(0), patient).toBe(false);
-});
-
-test('a network that leaves the manifest loses its access, also on a host that lacked nft or was off then', async () => {
-  await on(1, 'mv /usr/sbin/nft /root');
-  expect(await applySafeguards({ trustedNetworks: [`${addressOf(2)}/32`] })).toContain('lacks nft');
-  expect([await strangerReaches(0), await strangerReaches(1)]).toEqual([true, false]);
-  expect(await installed().succeed(['describe', 'cluster', cluster])).toContain("does not have the manifest's firewall");
-  await on(1, 'mv /root/nft /usr/sbin');
-  await expect.poll(() => strangerReaches(1), patient).toBe(true);
-  await expect.poll(() => installed().succeed(['describe', 'cluster', cluster]), patient).not.toContain("manifest's firewall");
-
-  const worker = docker.getContainer(names[1] ?? '');
-  await worker.pause();
-  await installed()
-    .succeed(['apply', '--yes', '-f', manifest])
-    .finally(() => worker.unpause());
-  expect(await strangerReaches(0)).toBe(false);
-  await expect.poll(() => strangerReaches(1), patient).toBe(false);
 });
 
 test("the adopted cluster's keys are only in the store, encrypted", async () => {

@@ -146,6 +146,28 @@ test('the manifest limits the API, trusts a network and switches the firewall of
   expect(seen).toEqual(['22', all, all, '22 6443']);
 });
 
+test('a network that leaves the manifest loses its access, also on a host that lacked nft or was off then', async () => {
+  const reachesWorker = async (): Promise<boolean> => (await openPorts(2, addressOf(1))).includes('10250');
+  const described = () => installed().succeed(['describe', 'cluster', cluster]);
+  const patient = { timeout: 180_000, interval: 2000 };
+  await on(1, 'mv /usr/sbin/nft /root');
+  const { code, stderr } = await installed().run(await write({ trustedNetworks: [`${addressOf(2)}/32`] }));
+  expect([code, stderr]).toEqual([0, expect.stringContaining('lacks nft')]);
+  expect([await openPorts(2), await reachesWorker()]).toEqual([all, false]);
+  expect(await described()).toContain('PortsClosed');
+  await on(1, 'mv /root/nft /usr/sbin');
+  await expect.poll(reachesWorker, patient).toBe(true);
+  await expect.poll(described, patient).not.toContain('PortsClosed');
+
+  const [off, apply] = [docker.getContainer(lab.hosts[1]?.name ?? ''), await write()];
+  await off.pause();
+  await installed()
+    .succeed(apply)
+    .finally(() => off.unpause());
+  expect(await openPorts(2)).toBe('22 6443');
+  await expect.poll(reachesWorker, patient).toBe(false);
+});
+
 test("a Machine is admitted before it joins, and a former worker's host is cleaned and is the last choice for a control plane", async () => {
   await installed().succeed(await write({}, { 'MachineDeployment spec.replicas': 2 }));
   expect(await openPorts(2)).toBe(all);
