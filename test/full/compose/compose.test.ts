@@ -123,23 +123,15 @@ test('a user of the host without a token gets nothing, and a lost line of .env d
   await expect(sh('SLIPWAY_CLOSED= docker compose run --rm -T credentials')).rejects.toThrow('was closed');
 });
 
+const isOpen = async () => (await fetch(`http://127.0.0.1:${ui}/api/v1/namespaces/slipway/workflows`)).ok;
+
 test('the installation is open only while .env has that choice, and is closed without it', async () => {
-  const isOpen = async () => (await fetch(`http://127.0.0.1:${ui}/api/v1/namespaces/slipway/workflows`)).ok;
   await sh('sed -i /SLIPWAY_CLOSED/d .env; SLIPWAY_OPEN=1 deploy/start.sh; unset SLIPWAY_OPEN; deploy/start.sh');
   expect(await isOpen()).toBe(true);
   await sh('sed -i /SLIPWAY_OPEN/d .env');
   await expect(sh('docker compose up --detach --wait')).rejects.toThrow('temporal-upgrade-check');
   const said = await sh('deploy/start.sh 2>&1');
   expect([said.includes('user add NAME'), said.includes('eyJ'), await isOpen()]).toEqual([true, false, false]);
-});
-
-test("a user's link to the Web UI works once, and so does one that a worker prints", async () => {
-  for (const link of [await installation.succeed(['ui']), await sh('docker compose exec -T worker node dist/cli/bin.mjs ui')]) {
-    await page().goto(link);
-    await page().getByText('Saved Views').waitFor();
-    await page().goto(link);
-    await page().getByText('run slipway ui').waitFor();
-  }
 });
 
 test('a worker of the Docker Compose installation can send ping probes', async () => {
@@ -163,6 +155,15 @@ test('following docs/production.md turns on the encryption of Temporal payloads 
     `docker compose run --rm --no-deps -T temporal-namespace 'temporal operator namespace describe -n slipway -o json'`,
   );
   expect(described).toMatch(/"slipway-payload-key": *"\w+"/);
+});
+
+test("a user's link to the Web UI works once, and so does one that a worker prints", async () => {
+  for (const link of [await installation.succeed(['ui']), await sh('docker compose exec -T worker node dist/cli/bin.mjs ui')]) {
+    await page().goto(link);
+    await page().getByText('Saved Views').waitFor();
+    await page().goto(link);
+    await expect.poll(() => page().locator('body').innerText()).toContain('run slipway ui');
+  }
 });
 
 test('the Docker Compose installation creates a healthy cluster although one Temporal worker is killed while kubeadm runs', async () => {
