@@ -82,8 +82,7 @@ export function createKubeconfigActivities(
   const listValid = async (uid: string, id?: string) => (await kubeconfigs.list(uid, id)).filter(({ issued }) => issued.expiresAt > now());
   const revoke = async (uid: string, record: KubeconfigRecord): Promise<void> => {
     await kubeconfigs.add(uid, record);
-    // The health watch writes the mark if the backups' destination is away.
-    if (record.issued.grant !== 'backup') await deps.marks.add(record.issued).catch(() => undefined);
+    if (record.issued.grant !== 'backup') await deps.marks.add(record.issued);
   };
   const activities = {
     /**

@@ -2,10 +2,12 @@ import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { readVariable } from '../../api/environment.mjs';
+import { currentActor } from '../../client/actor.ts';
 import { ConflictError, NotFoundError, UsageError } from '../../client/errors.ts';
 import { localHome, prepareHome, type LocalHome } from '../../client/local/home.ts';
 import { withHomeLock } from '../../client/local/lock.ts';
 import { readRecord } from '../../client/local/process-record.ts';
+import { noteRemovedUser, readRemovedUsers } from '../../config/removed-users.mjs';
 import { loadTemporalConfig, readOwnerProfile } from '../../config/temporal-config.mjs';
 import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
@@ -37,8 +39,10 @@ export function register(command: Command): void {
     .action(list);
   command
     .command('remove')
-    .summary("revoke a user's token")
-    .description("Revokes a user's token. Kubeconfigs that the user has got stay valid: see `slipway access`.")
+    .summary("revoke a user's token and kubeconfigs")
+    .description(
+      "Revokes a user's token, and the kubeconfigs that the user has fetched. If a cluster's API is away, exits with 50, and Slipway completes it later.",
+    )
     .argument('<name>', 'name from `slipway user list`')
     .action(remove);
 }
@@ -91,13 +95,23 @@ async function list({ output }: OutputFlags): Promise<void> {
 }
 
 async function remove(name: string): Promise<void> {
+  const [{ root }, actor] = [localHome(), currentActor()];
+  // A second run reports whether the revocations of the first are complete.
+  let removal = readRemovedUsers(root).findLast(({ user }) => user === name);
   await changeUsers((home) => {
-    if (!listAdded(home).some((user) => user.name === name)) {
+    const user = listAdded(home).find((each) => each.name === name);
+    if (user === undefined && removal === undefined) {
       throw new NotFoundError({ what: `there is no user ${JSON.stringify(name)}`, unchanged, next: ['slipway user list'] });
+    }
+    if (user?.role === 'write') {
+      // The token works until Temporal's server has read the change.
+      removal = { user: name, actor, at: Date.now() + 1.5 * TOKEN_REFRESH_MS };
+      noteRemovedUser(root, removal);
     }
     revokeToken(home, name);
   });
   writeSuccess(`the token of user ${name} is revoked`);
+  if (removal !== undefined) await (await import('../kubeconfig/access.ts')).revokeAccessOf(removal);
 }
 
 /** Makes a change, and waits until Temporal's server has read it. */

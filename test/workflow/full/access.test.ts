@@ -117,6 +117,7 @@ test('the health watch takes the rights of a tenant that an earlier release has 
   await applyObjects(world, state.identity.uid, ...bindings);
   expect(await admins(world, state)).toEqual([red, 'team']);
   await expect.poll(() => look(world).then(() => admins(world, state))).toEqual([]);
+  await expect.poll(() => countBackups('left')).toBe(2);
 });
 
 test('a tenant gets its rights only when every Machine has the safeguards that it needs', async () => {
@@ -185,6 +186,7 @@ test("a user's kubeconfigs are revoked in all clusters, also in one whose API is
   expect([await remove(), await granted(world, up)]).toEqual([['down'], [other.id]]);
   await world.heal(down.identity.uid);
   expect([await remove(), await granted(world, down)]).toEqual([[], []]);
+  await expect.poll(() => Promise.all(['up', 'down'].map(countBackups))).toEqual([1, 1]);
 });
 
 test('an abort takes the rights of the tenant that the aborted change has added', async () => {
@@ -199,4 +201,5 @@ test('an abort takes the rights of the tenant that the aborted change has added'
   await untilEnded('aborted', operationId);
   await untilEnded('aborted', (await send('aborted', 'resume', { how: 'abort' })).operationId);
   expect(await admins(world, state)).toEqual([]);
+  await expect.poll(() => countBackups('aborted')).toBe(1);
 });
