@@ -76,6 +76,7 @@ export function checkedBackup(read: ReadBackup): CheckedBackup {
     ...(beforeAddons ? { beforeAddons } : {}),
     cluster: { name: cluster.name, uid: cluster.uid },
     ...defined({ pools: pools?.map(({ pool }) => pool.name), overrides: manifest.sayings?.overrides }),
+    ...defined({ encryptsPods: manifest.allocation.encryptsPods }),
     etcdRevision: etcd.revision,
     bytes: etcd.bytes,
   };

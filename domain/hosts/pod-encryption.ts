@@ -31,11 +31,6 @@ export function podTrafficOf({ desired: { podEncryption }, allocation, recovery 
   return allocation === undefined && recovery === undefined ? 'undecided' : 'private';
 }
 
-/** Returns the specification for a new cluster from this one's backup, whose hosts must not decide anew. */
-export function withSettledEncryption(desired: DesiredCluster, allocation: Cluster['allocation']): DesiredCluster {
-  return allocation?.encryptsPods === true ? { ...desired, podEncryption: 'on' } : desired;
-}
-
 /** Returns why a cluster cannot get this specification. A Node that has used one backend of flannel keeps its link and routes. */
 export function checkPodEncryption(cluster: Cluster, { podEncryption }: DesiredCluster): string | undefined {
   const isEncrypted = podTrafficOf(cluster) === 'encrypted';

@@ -29,7 +29,9 @@ export function recoveredCluster(request: {
   const { placement, restorable, from, backupSchedule, patchSchedule, changeRequest } = request;
   const { id, createdAt, kubernetesVersion } = restorable;
   const { keys } = restorable;
-  const desired = keepKeys(atVersions(restorable.desired, kubernetesVersion), keys?.numbers ?? restorable.desired);
+  // The new cluster's hosts must not decide anew what the snapshot has configured.
+  const settled = restorable.encryptsPods && ({ podEncryption: 'on' } as const);
+  const desired = keepKeys({ ...atVersions(restorable.desired, kubernetesVersion), ...settled }, keys?.numbers ?? restorable.desired);
   const secretsKey = secretsKeyAfterRestore(desired, restorable.desired);
   const state: ClusterState = {
     ...newCluster({ placement, desired, now: changeRequest.now }),

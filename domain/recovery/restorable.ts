@@ -18,6 +18,8 @@ export type Restorable = Recovery['backup'] & {
   readonly overrides?: readonly FieldOverride[];
   /** True if no Node had been Ready when the backup was taken. The etcd snapshot may then lack the network add-on. */
   readonly beforeAddons?: true;
+  /** Set if flannel's configuration in the snapshot uses WireGuard. */
+  readonly encryptsPods?: true;
   /** Kubernetes version of each Machine that had joined, by name. Undefined: not known. */
   readonly nodes?: Readonly<Record<string, string>>;
   /** The keys that the restored cluster gets. Undefined: it is managed here, and keeps those that it has. */

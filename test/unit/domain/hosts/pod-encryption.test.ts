@@ -3,7 +3,7 @@ import ipaddr from 'ipaddr.js';
 import { expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.ts';
-import { describePodTraffic, podTrafficOf, withSettledEncryption } from '../../../../domain/hosts/pod-encryption.ts';
+import { describePodTraffic } from '../../../../domain/hosts/pod-encryption.ts';
 import { formatIpv4, isPublicIpv4 } from '../../../../domain/network/ipv4.ts';
 import { atEndpoint } from '../../../../domain/rollout/endpoint-move.ts';
 import { atRest } from '../support/at-rest.ts';
@@ -49,13 +49,6 @@ test.for<readonly [Choice, boolean, Choice, string]>([
 
 test('a cluster keeps its encryption at another endpoint', () => {
   expect(atEndpoint(encrypted, { host: '10.0.0.9', port: 443 }).encryptsPods).toBe(true);
-});
-
-test.for([
-  [encrypted, 'encrypted'],
-  [allocation, 'private'],
-] as const)("a cluster from a backup protects its Pod traffic as the backup's did (%#)", ([ofBackup, traffic]) => {
-  expect(podTrafficOf({ desired: withSettledEncryption(onHosts('auto'), ofBackup), recovery: {} })).toBe(traffic);
 });
 
 test.for<readonly [Choice, string, readonly string[]]>([

@@ -8,6 +8,7 @@ import { desired, firstPool, machine } from '../support/clusters.ts';
 import { backup, recoveredAt } from './recoveries.ts';
 import { inPhase } from '../support/newest-operation.ts';
 import { withVersion } from '../rollout/support/rolling.ts';
+import { podTrafficOf } from '../../../../domain/hosts/pod-encryption.ts';
 
 const from = { cluster: { name: 'demo', uid: 'uid-demo' }, endpoint: 'https://172.30.4.2:6443', keys: 'kept' } as const;
 const placement = { installation: 'here', uid: 'uid-new', host: 'local' };
@@ -71,4 +72,13 @@ describe("a new cluster made from another cluster's backup", () => {
     const decision = resume(inPhase(made(), 'Blocked'), { how: 'abort', actor: 'ada@laptop' }, recoveredAt);
     expect(decision).toMatchObject({ action: 'refuse', reasons: [expect.stringContaining('slipway delete cluster new')] });
   });
+});
+
+test.for([
+  [{ encryptsPods: true }, 'encrypted'],
+  [{}, 'private'],
+] as const)("a cluster from a backup protects its Pod traffic as the backup's did (%j)", ([ofBackup, traffic]) => {
+  const restorable = { ...backup(), ...ofBackup, desired: { ...backup().desired, podEncryption: 'auto' } } as const;
+  const changeRequest = { actor: 'ada@laptop', changes: [], now: recoveredAt };
+  expect(podTrafficOf(recoveredCluster({ placement, restorable, from, changeRequest }))).toBe(traffic);
 });
