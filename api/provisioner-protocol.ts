@@ -36,6 +36,14 @@ export const provisionerRequestSchema = z.discriminatedUnion('kind', [
       .boolean()
       .optional()
       .describe("True if Slipway orders a machine with the role `bastion`, for an OpenStackCluster's `bastion`."),
+    machines: z
+      .array(z.object({ order, role: word, isBehindBastion: z.boolean().optional() }))
+      .optional()
+      .describe("The cluster's machines that may exist already. Changed rules must reach them too."),
+    formerParameters: z
+      .array(values)
+      .optional()
+      .describe('Parameters with which an earlier release of Slipway may have prepared the cluster, to recognize what was made then.'),
   }),
   z.object({
     kind: z.literal('CreateRequest'),

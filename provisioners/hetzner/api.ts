@@ -7,11 +7,22 @@ import { check, Refused } from '../serve-request.ts';
 export type Labels = Readonly<Record<string, string>>;
 export type Collection = 'servers' | 'networks' | 'firewalls' | 'placement_groups' | 'load_balancers' | 'ssh_keys';
 
+const ruleSchema = z.object({
+  direction: z.string(),
+  protocol: z.string(),
+  port: z.string().nullish(),
+  source_ips: z.array(z.string()).optional(),
+  destination_ips: z.array(z.string()).optional(),
+  description: z.string().nullish(),
+});
+export type Rule = z.output<typeof ruleSchema>;
+
 const resourceSchema = z.object({
   id: z.number(),
   created: z.string(),
   status: z.string().optional(),
   labels: z.record(z.string(), z.string()),
+  rules: z.array(ruleSchema).optional(),
   public_net: z.object({ ipv4: z.object({ ip: z.string().nullish() }).nullish() }).optional(),
 });
 export type Resource = z.output<typeof resourceSchema>;
@@ -90,6 +101,7 @@ export function connect(endpoint: string, token: string) {
 
   return {
     list,
+    change,
     /** Returns the resource with these labels, and makes it if there is none. Names are unique, so a repeated request makes no second one. */
     async ensure(collection: Collection, labels: Labels, fields: { readonly name: string } & Record<string, unknown>): Promise<Resource> {
       if ((await list(collection, labels)).length === 0) await change('POST', `/${collection}`, { labels, ...fields });

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { ProvisionerRequest } from '../../api/provisioner-protocol.ts';
 import { toSelector, type Api, type Labels, type Resource } from './api.ts';
 import type { HetznerParameters } from './parameters.ts';
+import { ensureFirewall } from './firewall.ts';
 
 type PrepareRequest = Extract<ProvisionerRequest, { kind: 'PrepareRequest' }>;
 
@@ -16,16 +17,10 @@ export async function prepareCluster(api: Api, request: PrepareRequest, paramete
   const { location, network: range, sshNetworks } = parameters;
   const name = `slipway-${cluster.name}`;
   const subnets = [{ type: 'cloud', ip_range: range, network_zone: await api.findNetworkZone(location) }];
-  // A firewall covers only the public interfaces. Kubernetes and the load balancer use the private ones.
-  const rules = [{ protocol: 'tcp', port: '22' }, { protocol: 'icmp' }].map((rule) => ({
-    direction: 'in',
-    source_ips: sshNetworks,
-    ...rule,
-  }));
   const network = await api.ensure('networks', tags, { name, ip_range: range, subnets });
   const shared = {
     network: network.id,
-    firewall: (await api.ensure('firewalls', tags, { name, rules })).id,
+    firewall: await ensureFirewall(api, tags, name, sshNetworks),
     placementGroup: (await api.ensure('placement_groups', tags, { name, type: 'spread' })).id,
     sshKey: (await api.ensure('ssh_keys', tags, { name, public_key: makeUnusedKey() })).id,
   };

@@ -11,7 +11,7 @@ export const parametersSchema = z.strictObject({
   sshNetworks: z
     .array(z.union([z.cidrv4(), z.cidrv6()]))
     .min(1)
-    .default(['0.0.0.0/0', '::/0']),
+    .optional(),
   loadBalancerType: name.default('lb11'),
   // Slipway itself reads these.
   cpu: z.unknown().optional(),

@@ -110,6 +110,10 @@ export async function ensure(client: Client, kind: ResourceKind, name: string, f
 }
 
 /** Deletes each ID once. A list of several pages can repeat an ID if another request deletes resources meanwhile. */
-export async function remove(client: Client, kind: ResourceKind | 'floating ip', ids: readonly string[]): Promise<void> {
+export async function remove(
+  client: Client,
+  kind: ResourceKind | 'floating ip' | 'security group rule',
+  ids: readonly string[],
+): Promise<void> {
   if (ids.length > 0) await client.run(`${kind} delete`, {}, ...new Set(ids));
 }

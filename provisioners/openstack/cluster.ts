@@ -1,8 +1,9 @@
 import { z } from 'zod';
-import { DEFAULT_OPENSTACK_CIDR, type OpenStackParameters, type OpenStackRule } from '../../api/openstack-parameters.ts';
+import { DEFAULT_OPENSTACK_CIDR, type OpenStackParameters } from '../../api/openstack-parameters.ts';
 import type { ProvisionerAnswer, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
 import { ensure, findAll, remove, select, withID, type Client, type ResourceKind } from './client.ts';
 import { ensureFloatingIP, ensurePort, findFloatingIPs, ofCluster, type Owner } from './ownership.ts';
+import { ensureSecurityGroups } from './security-groups.ts';
 
 type PrepareRequest = Extract<ProvisionerRequest, { kind: 'PrepareRequest' }>;
 type CleanUpRequest = Extract<ProvisionerRequest, { kind: 'CleanUpRequest' }>;
@@ -24,9 +25,6 @@ export const sharedSchema = z.object({
   virtualAddress: z.string().optional(),
 });
 
-const SSH_PORT = 22;
-const NODE_PORTS = { portRangeMin: 30_000, portRangeMax: 32_767 };
-
 /** Makes what the machines of a cluster share: network, router, security groups, server groups and the endpoint's port. */
 export async function prepare(
   client: Client,
@@ -41,32 +39,7 @@ export async function prepare(
     : await findNetwork(client, parameters);
   const floatingNetwork = parameters.floatingIPs === false ? undefined : external;
 
-  const ensureGroup = (role: string): Promise<string> =>
-    ensure(client, 'security group', `${owner.name}-${role}`, { description: owner.description, tag: parameters.tags });
-  const allow = (portRangeMin: number): readonly OpenStackRule[] =>
-    (parameters.allowedCIDRs ?? ['0.0.0.0/0']).map((remoteIPPrefix) => ({ protocol: 'tcp', portRangeMin, remoteIPPrefix }));
-  const apiPort = request.endpoint?.port ?? request.cluster.apiServerPort;
-  const securityGroups: Record<string, string> = {};
-  const bastion = request.hasBastion === true ? await ensureGroup('bastion') : undefined;
-  if (bastion !== undefined) {
-    for (const rule of allow(SSH_PORT)) await addRule(client, bastion, rule);
-    securityGroups['bastion'] = bastion;
-  }
-  const rules: readonly OpenStackRule[] = [
-    ...(bastion === undefined
-      ? allow(SSH_PORT)
-      : [SSH_PORT, apiPort].map((portRangeMin) => ({ protocol: 'tcp', portRangeMin, remoteGroupID: bastion }))),
-    ...allow(apiPort),
-    ...['tcp', 'udp'].map((protocol) => ({ protocol, ...NODE_PORTS, remoteIPPrefix: cidr })),
-    ...(parameters.securityGroupRules ?? []),
-  ];
-  for (const role of new Set(rules.map((rule) => rule.role))) {
-    const group = await ensureGroup(role ?? 'all');
-    // The cluster's machines accept all traffic from each other, because the ports and protocols of Pod networks and of VRRP vary.
-    const ofMembers = role === undefined ? [{ remoteGroupID: group }] : [];
-    for (const rule of [...ofMembers, ...rules.filter((one) => one.role === role)]) await addRule(client, group, rule);
-    securityGroups[role ?? 'all'] = group;
-  }
+  const securityGroups = await ensureSecurityGroups(client, request, { parameters, cidr });
 
   const serverGroups: Record<string, string> = {};
   for (const role of ['control-plane', ...(request.endpoint === undefined ? [] : ['load-balancer'])]) {
@@ -78,7 +51,7 @@ export async function prepare(
     network,
     subnet,
     floatingNetwork,
-    bastionNetwork: bastion && external,
+    bastionNetwork: request.hasBastion === true ? external : undefined,
     securityGroups,
     serverGroups,
   };
@@ -152,24 +125,6 @@ async function findRouters(client: Client, network: string): Promise<readonly { 
       router: (await client.read(z.object({ device_id: z.string() }), 'port show', {}, ID)).device_id,
     })),
   );
-}
-
-async function addRule(client: Client, group: string, rule: OpenStackRule): Promise<void> {
-  const { direction = 'ingress', protocol = 'any', portRangeMin: min, portRangeMax: max } = rule;
-  // For ICMP, Neutron keeps type and code in the fields of the port range.
-  const range = /^(1|58)$|icmp/.test(protocol)
-    ? { 'icmp-type': min, 'icmp-code': max }
-    : { 'dst-port': min === undefined ? undefined : `${min}:${max ?? min}` };
-  const remote = { 'remote-ip': rule.remoteIPPrefix, 'remote-group': rule.remoteGroupID };
-  try {
-    await client.run(
-      'security group rule create',
-      { [direction]: true, protocol, ethertype: rule.etherType, description: rule.description, ...range, ...remote },
-      group,
-    );
-  } catch (error) {
-    if (!(error instanceof Error && /rule already exists/i.test(error.message))) throw error;
-  }
 }
 
 /** Removes a cluster's shared OpenStack resources. It finds them by name, so it also removes what a failed `prepare` left behind. */

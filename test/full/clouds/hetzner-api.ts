@@ -3,16 +3,35 @@ import { createServer } from 'node:http';
 import { get } from 'node:https';
 import { connect, createServer as createProxy, type Server } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { actionOf, fieldsOf, locations } from './hetzner-forms.ts';
 import { noGuests, Rejected, serve, type Asked, type Guests, type Reply } from './stand-in.ts';
 
 export const token = 'canary'.padEnd(64, '0');
 
+const cidr = z.union([z.cidrv4(), z.cidrv6()]).refine((text) => {
+  const [address, family] = [ipaddr.parseCIDR(text)[0], text.includes(':') ? ipaddr.IPv6 : ipaddr.IPv4];
+  return family.networkAddressFromCIDR(text).toString() === address.toString();
+}, 'host bits are set');
+const ruleSchema = z
+  .strictObject({
+    direction: z.enum(['in', 'out']),
+    protocol: z.enum(['tcp', 'udp', 'icmp', 'esp', 'gre']),
+    port: z.string().optional(),
+    source_ips: z.array(cidr).max(100).default([]),
+    destination_ips: z.array(cidr).max(100).default([]),
+    description: z.string().max(255).optional(),
+  })
+  .refine(({ protocol, port }) => (port !== undefined) === (protocol === 'tcp' || protocol === 'udp'), 'only TCP and UDP have a port')
+  .refine((rule) => (rule.direction === 'in' ? rule.source_ips : rule.destination_ips).length > 0, 'the rule has no network');
+const rulesSchema = z.array(ruleSchema).max(50);
+
 const bodySchema = z.looseObject({
   name: z.string(),
   labels: z.record(z.string(), z.string().regex(/^([a-z\d]([\w.-]{0,61}[a-z\d])?)?$/i)).default({}),
   user_data: z.string().max(32_768).default(''),
+  rules: rulesSchema.default([]),
   networks: z.array(z.number()).default([]),
   firewalls: z.array(z.object({ firewall: z.number() })).default([]),
   services: z.array(z.looseObject({ listen_port: z.number(), destination_port: z.number() })).default([]),
@@ -45,7 +64,7 @@ function page(collection: string, items: readonly object[], query: URLSearchPara
 export async function startHetzner({ guests = noGuests, balancerAddress }: { guests?: Guests; balancerAddress?: string } = {}) {
   const all = new Set<Stored>();
   const actions: ReturnType<typeof actionOf>[] = [];
-  /** `requests` is the number that is left; one comes back each second. `failure` ends the next server's action. */
+  /** `requests` is the number that is left; one comes back each second. `failure` ends the next action of a server or firewall. */
   const limits = { requests: 3600, servers: 10, perPage: 2, failure: '' };
   const list = (collection: string, selector = '') => [...all].filter((each) => each.collection === collection && selects(selector, each));
 
@@ -121,6 +140,17 @@ export async function startHetzner({ guests = noGuests, balancerAddress }: { gue
     };
   }
 
+  function setRules(firewall: Stored | undefined, body: Buffer): Reply {
+    if (firewall === undefined) throw reject(404, 'not_found', 'not found');
+    if (firewall.locked === true) throw reject(423, 'locked', 'an action is running');
+    const { data, error } = z.strictObject({ rules: rulesSchema }).safeParse(JSON.parse(String(body)));
+    if (data === undefined) throw reject(422, 'invalid_input', z.prettifyError(error));
+    const { failure } = limits;
+    limits.failure = '';
+    const set = async () => (failure === '' ? Object.assign(firewall, data) : Promise.reject(new Error(failure)));
+    return { status: 201, value: { actions: [act('set_firewall_rules', firewall, set)] } };
+  }
+
   function remove(stored: Stored): Reply {
     if (stored.locked === true) throw reject(423, 'locked', 'an action is running');
     const isUsed = ({ networks, network, firewalls }: Stored) =>
@@ -143,7 +173,21 @@ export async function startHetzner({ guests = noGuests, balancerAddress }: { gue
     limits.requests--;
     const [, , collection = '', id] = pathname.split('/');
     if (collection === 'locations') return page(collection, locations, query, 25);
+    if (collection === 'actions' && id === undefined) {
+      return page(
+        collection,
+        actions.filter((action) => query.getAll('id').includes(String(action.id))),
+        query,
+        25,
+      );
+    }
     if (collection === 'actions') return { status: 200, value: { action: { ...actions[Number(id) - 1] } } };
+    if (method === 'POST' && pathname === `/v1/firewalls/${id}/actions/set_rules`) {
+      return setRules(
+        list(collection).find((each) => String(each.id) === id),
+        body,
+      );
+    }
     if (method === 'POST') return create(collection, body);
     const found = list(collection, query.get('label_selector') ?? '').filter(({ name }) => name === (query.get('name') ?? name));
     if (id === undefined) return page(collection, found.map(fieldsOf), query, limits.perPage);

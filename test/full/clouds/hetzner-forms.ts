@@ -46,7 +46,7 @@ export function fieldsOf(stored: Stored): object {
       targets: stored.targets,
     },
     networks: { ip_range: stored['ip_range'], subnets: [], routes: [], servers: [], expose_routes_to_vswitch: false },
-    firewalls: { rules: [stored['rules']].flat().map((rule) => ({ destination_ips: [], port: null, ...Object(rule) })), applied_to: [] },
+    firewalls: { rules: stored.rules.map((rule) => ({ port: null, description: null, ...rule })), applied_to: [] },
     placement_groups: { type: 'spread', servers: [] },
     ssh_keys: { public_key: stored['public_key'], fingerprint: '' },
   };

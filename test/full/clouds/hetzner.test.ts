@@ -25,6 +25,9 @@ async function prepare({ onTestFinished }: TestContext) {
   return { cloud, env, ...program, prepared, shared: prepared.shared };
 }
 
+const rulesOf = (cloud: Awaited<ReturnType<typeof startHetzner>>) =>
+  cloud.list('firewalls')[0]?.rules.map((rule) => `${rule.protocol} ${rule.source_ips.join()}`);
+
 describe.concurrent('slipway-hetzner', () => {
   test('hcloud sees what it makes, on several pages, and nothing after it has cleaned up', async (context) => {
     const { cloud, env, ask, prepared, shared } = await prepare(context);
@@ -43,6 +46,36 @@ describe.concurrent('slipway-hetzner', () => {
     await Promise.all(['a', 'b', 'c'].map((order) => ask('DeleteRequest', { order })));
     await ask('CleanUpRequest');
     expect([await names('server'), cloud.listEverything()]).toEqual(['', []]);
+  });
+
+  test("narrower sshNetworks replace Slipway's rules, also after a failure, and leave those that hcloud has added", async (context) => {
+    const { cloud, env, ask } = await prepare(context);
+    const words = 'firewall add-rule slipway-prod --direction in --protocol tcp --port 22 --source-ips 203.0.113.0/24';
+    await promisify(execFile)('hcloud', words.split(' '), { env });
+    const parameters = { sshNetworks: ['192.0.2.7/24'] };
+    cloud.limits.failure = 'action_failed';
+    await expect(ask('PrepareRequest', { parameters })).rejects.toThrow('action_failed');
+    await ask('PrepareRequest', { parameters });
+    expect(rulesOf(cloud)).toEqual(['tcp 192.0.2.0/24', 'icmp 192.0.2.0/24', 'tcp 203.0.113.0/24']);
+    const before = cloud.exchanges.length;
+    await ask('PrepareRequest', { parameters });
+    expect(cloud.exchanges.slice(before).filter(({ method }) => method !== 'GET')).toEqual([]);
+    await ask('PrepareRequest');
+    expect(rulesOf(cloud)).toEqual(['tcp 0.0.0.0/0,::/0', 'icmp 0.0.0.0/0,::/0', 'tcp 203.0.113.0/24']);
+  });
+
+  test('sshNetworks replace the unmarked rules of 0.4.0, and the default does not widen them', async (context) => {
+    const { cloud, ask } = await prepare(context);
+    const rule = { direction: 'in', source_ips: ['198.51.100.0/24'] };
+    const rules = [{ protocol: 'tcp', port: '443' }, { protocol: 'tcp', port: '22' }, { protocol: 'icmp' }].map((one) => ({
+      ...rule,
+      ...one,
+    }));
+    Object.assign(cloud.list('firewalls')[0] ?? {}, { rules });
+    await ask('PrepareRequest');
+    expect(cloud.list('firewalls')[0]?.rules).toEqual(rules);
+    await ask('PrepareRequest', { parameters: { sshNetworks: ['192.0.2.0/24'] } });
+    expect(rulesOf(cloud)).toEqual(['tcp 192.0.2.0/24', 'icmp 192.0.2.0/24', 'tcp 198.51.100.0/24']);
   });
 
   test('a killed request leaves no second server, and a deletion waits for the lock', async (context) => {

@@ -154,6 +154,43 @@ export function testProgram(client: ClientRelease): void {
     expect(readdirSync(temporary)).toEqual([]);
   });
 
+  test("the OpenStack provisioner removes the rules that leave the parameters, also those of 0.4.0, and leaves the owner's", async () => {
+    const groupOf = async (role: string) => (await listResources(cloud, 'security_groups')).find(({ name }) => name.endsWith(`-${role}`));
+    const rulesOf = async (role: string) =>
+      (await groupOf(role))?.security_group_rules
+        .filter(({ direction, protocol }) => direction === 'ingress' && protocol === 'tcp')
+        .map((rule) => `${rule.port_range_min} ${rule.remote_ip_prefix}`)
+        .toSorted();
+    const group = { security_group_id: (await groupOf('all'))?.id, project_id: cloud.projectID, direction: 'ingress', protocol: 'tcp' };
+    const unmarked = [
+      [22, '198.51.100.0/24', ''],
+      [8080, '0.0.0.0/0', 'web'],
+      [22, '203.0.113.0/24', 'the office'],
+      [443, '0.0.0.0/0', ''],
+    ] as const;
+    for (const [port, remote_ip_prefix, description] of unmarked) {
+      const security_group_rule = { ...group, port_range_min: port, port_range_max: port, remote_ip_prefix, description };
+      await cloud.ask('neutron', '/v2.0/security-group-rules', { security_group_rule });
+    }
+    const request = {
+      endpoint: { port: 6443 },
+      machines: [{ order: 'second', role: 'worker' }],
+      formerParameters: [{ securityGroupRules: [{ protocol: 'tcp', portRangeMin: 8080, description: 'web' }] }],
+      parameters: { allowedCIDRs: ['192.0.2.0/24'], securityGroupRules: [{ role: 'worker', protocol: 'tcp', portRangeMin: 80 }] },
+    };
+    const killed = program.start('PrepareRequest', request);
+    await expect.poll(() => rulesOf('all'), { ...often, timeout: 120_000 }).toContain('22 192.0.2.0/24');
+    await killed.kill();
+    await program.ask('PrepareRequest', request);
+    expect([await rulesOf('all'), await rulesOf('control-plane'), await rulesOf('worker')]).toEqual([
+      ['22 192.0.2.0/24', '22 203.0.113.0/24', '30000 10.6.0.0/24', '443 0.0.0.0/0', '6443 192.0.2.0/24'],
+      [],
+      ['80 0.0.0.0/0'],
+    ]);
+    expect((await findPort((await findServer('second'))?.id ?? ''))?.security_groups).toContain((await groupOf('worker'))?.id);
+    expect((await groupOf('all'))?.security_group_rules.filter(({ direction }) => direction === 'egress')).toHaveLength(2);
+  });
+
   test('the OpenStack provisioner lists and deletes only the machines of the requested pool', async () => {
     await program.ask('DeleteRequest', { order: 'first', pool: 'other' });
     expect((await program.ask('ListRequest', { pool: 'other' })).machines).toEqual([]);
