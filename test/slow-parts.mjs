@@ -65,7 +65,7 @@ export const slowParts = {
     'hosts/read-only-usr',
   ),
   'hosts-guide': full('hosts/first-cluster'),
-  'hosts-upgrades': full('hosts/data'),
+  'hosts-upgrades': full('hosts/data', 'hosts/logins', 'hosts/left-behind'),
   'hosts-in-place': full('hosts/upgrade-in-place', 'hosts/settings', 'hosts/change-endpoint'),
   'hosts-grow': full('hosts/grow', 'hosts/no-spare-host'),
   'hosts-mishaps': full('hosts/own-mishaps'),

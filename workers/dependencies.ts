@@ -58,6 +58,7 @@ import { composeMirrors, connectMirrors } from './mirrors.ts';
 import { composeKeeper } from './continuation.ts';
 import { type ClusterRecord, stateOf } from '../stored/cluster-record.ts';
 import { createActivities } from '../activities/all.ts';
+import { keepAccess } from '../activities/hosts/keep-access.ts';
 import packageJson from '../package.json' with { type: 'json' };
 
 const workerVersion: string = packageJson.version;
@@ -228,6 +229,7 @@ export async function composeActivities(
           },
           mayClean: async () => (await records.list()).every(({ work }) => !work?.movedOn),
         }),
+        keepAccess({ ...services, ...hosts, signal, warn }),
         keepPoolsStarted({
           client: client.workflow,
           pools: hosts.inventory.pools,

@@ -28,6 +28,8 @@ import { SshError } from '../ssh/errors.ts';
 import { admitHosts } from '../hosts/admit-hosts.ts';
 import { type ServerTypes, listServerTypes } from '../../domain/plan/list-servers.ts';
 import { previewPodTraffic, type PodPreview, type PodsToPreview } from '../hosts/pod-encryption.ts';
+import { refuseLockOut } from '../hosts/lock-out.ts';
+import { freeHost, type FreeRequest } from '../hosts/volume-files.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
 export function createInventoryActivities(deps: {
@@ -114,6 +116,9 @@ export function createInventoryActivities(deps: {
       return cleanFreeHost({ inventory, runner, forgetNode, now }, request, cancellationSignal());
     },
 
+    /** Frees a host that has files of a former cluster's volumes. Returns the folders that still have some. @throws HostInUseError */
+    freeHost: (request: FreeRequest): Promise<readonly string[]> => freeHost(deps, request, cancellationSignal()),
+
     /** Cordons a host, so that it gets no new Machine, or uncordons it if `cordoned` is undefined. @throws HostNotFoundError */
     async cordonHost({ name, cordoned }: { readonly name: string; readonly cordoned?: Omit<HostNote, 'at'> }): Promise<void> {
       await inventory.update(name, ({ cordoned: before, ...rest }) =>
@@ -153,6 +158,7 @@ export function createInventoryActivities(deps: {
     /** Saves host pools that the CLI has sent as encrypted JSON. Returns the names of the new and changed pools. @throws PoolRefusedError */
     async savePools({ pools, dryRun }: { readonly pools: readonly string[]; readonly dryRun: boolean }): Promise<readonly string[]> {
       const read = pools.map((sealed): ProvisionedPool => JSON.parse(readSealedText(box.unseal(sealed, 'host-pool'))));
+      await Promise.all(read.map((pool) => refuseLockOut(deps, pool, cancellationSignal())));
       if (!dryRun) await Promise.all(read.map((pool) => refuseBlindPool(inventory, pool, cancellationSignal())));
       // The user cannot add ordered hosts again, so they get their pool's new jump host here.
       const orders = (await inventory.pools.list()).flatMap((pool) => pool.orders);

@@ -23,6 +23,7 @@ import { RecordConflictError } from '../store/errors.ts';
 import type { CommandedSchedule, PatchSchedule } from '../../domain/state/schedules.ts';
 import { ignoreAway, withRoutes } from '../runtime/placement.ts';
 import { withoutSeeds } from '../store/cluster-secrets.ts';
+import { bequeathVolumeFiles } from '../hosts/volume-files.ts';
 
 export type SourceRequest = Omit<BackupCheck, 'cluster' | 'uid'> & {
   /** Name of the new cluster. */
@@ -130,6 +131,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
       const references = await secrets.restore(uid, { ...texts, ...(keys === 'kept' ? { pki, secretsKeys } : { secretsKeys: usedKeys }) });
       const desired = renameCluster(replaceReferences(before, references, `backup ${id} of cluster ${of.name}`), name);
       for (const { pool } of read.secrets.pools ?? []) await deps.inventory.pools.add(pool);
+      await bequeathVolumeFiles(deps.inventory, of.uid, uid);
       const { backupSchedule, patchSchedule } = read.manifest.sayings ?? {};
       return { desired, placement: { installation, uid, host }, ...defined({ backupSchedule, patchSchedule }) };
     },
@@ -151,7 +153,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
 /** Checks what a new cluster on hosts needs of the inventory. A pool of the store wins over the backup's, as in `seedNewCluster`. */
 async function checkInventory(
   inventory: Inventory,
-  { manifest: { desired }, secrets }: ReadBackup,
+  { manifest: { desired, cluster }, secrets }: ReadBackup,
   loadBalancerHosts = desired.endpoint?.loadBalancer?.hosts ?? [],
 ) {
   if (desired.controlPlane.infrastructure.ssh === undefined) return {};
@@ -161,7 +163,13 @@ async function checkInventory(
   const fixed = pool?.parameters['endpointFloatingIP'] ?? pool?.parameters['endpointFixedIP'];
   const machines = nameMissingMachines({ desired, existing: [], newUid: randomUUID });
   return {
-    lackingHosts: findLackingHosts({ machines, loadBalancerHosts, pools: pools.map(({ name }) => name), entries: await inventory.list() }),
+    lackingHosts: findLackingHosts({
+      machines,
+      loadBalancerHosts,
+      pools: pools.map(({ name }) => name),
+      entries: await inventory.list(),
+      clusterUid: cluster.uid,
+    }),
     poolWithEndpoint: fixed === undefined ? undefined : pool?.name,
   };
 }

@@ -1,6 +1,11 @@
 import { listOwnerDuties, type OwnerDuty } from '../../domain/release/owner-duties.ts';
 import type { Host } from '../../domain/hosts/host.ts';
-import { leaveHostScript, unmarkNodesScript, requestServingCertificatesScript } from '../../domain/hosts/machine-scripts.ts';
+import {
+  leaveHostScript,
+  unmarkNodesScript,
+  requestServingCertificatesScript,
+  showClusterInfoScript,
+} from '../../domain/hosts/machine-scripts.ts';
 import type { Safeguards } from '../../api/safeguards.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
@@ -88,6 +93,7 @@ export function createClusterReleaseActivities({ inventory, runner, records, boo
         return failure === undefined ? [] : [`host ${host.name} still accepts the cluster's SSH key (${failure}). ${next}`];
       });
       warnings.push(tryOnAny(controlPlanes, unmarkNodesScript, 'Remove the annotations cluster.x-k8s.io/* from its Nodes'));
+      warnings.push(tryOnAny(controlPlanes, showClusterInfoScript, 'Run "kubeadm init phase bootstrap-token" before a Node joins'));
       if (safeguards.kubeletServingCertificates === true) {
         const advice = 'Add "serverTLSBootstrap: true" to ConfigMap kube-system/kubelet-config before a Node joins';
         warnings.push(tryOnAny(controlPlanes, requestServingCertificatesScript, advice));

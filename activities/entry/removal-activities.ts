@@ -9,7 +9,7 @@ import { judgeNode, type NodeReachability } from '../../domain/drain/node-reacha
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { drain, type DrainResult } from '../kubernetes/drain.ts';
 import { machineOf } from './infrastructure-activities.ts';
-import type { MachineTask } from '../seams/cluster-scope.ts';
+import type { ClusterScope, MachineTask } from '../seams/cluster-scope.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { describeApiError } from '../kubernetes/errors.ts';
 import { deleteAtOnce } from '../kubernetes/lost-pods.ts';
@@ -20,14 +20,27 @@ import { sshTarget } from '../ssh/ssh-target.ts';
 import type { HostFate } from '../../domain/steps/host-fate.ts';
 import type { DrainInput } from '../../domain/steps/machine-inputs.ts';
 import { onHostQueue } from '../runtime/placement.ts';
+import type { Inventory } from '../hosts/inventory.ts';
+import { noteVolumeFolders } from '../hosts/volume-files.ts';
+import { ifDamaged } from '../store/errors.ts';
 
 const pollMs = 1000;
 
 type DrainTask = MachineTask & Pick<DrainInput, 'isGone'>;
 
 /** Activities that remove a Machine or a whole cluster. Each succeeds if its target is already gone. */
-export function createRemovalActivities({ maintenance, workload, provider, bootstrapper, runner, now }: Services) {
+export function createRemovalActivities(
+  { maintenance, workload, provider, bootstrapper, runner, records, now }: Services,
+  inventory: Inventory,
+) {
   const readSharedData = shareReads(workload);
+
+  /** Reads under way by cluster UID, which removals that run side by side share. */
+  const noting = new Map<string, Promise<void>>();
+  const noteFolders = (scope: ClusterScope): Promise<void> =>
+    noting.getOrInsertComputed(scope.cluster.uid, (uid) =>
+      noteVolumeFolders({ inventory, workload }, scope, cancellationSignal()).finally(() => noting.delete(uid)),
+    );
 
   const lookAtNode = async (task: DrainTask, signal: AbortSignal): Promise<NodeReachability> => {
     const { name } = task.machine;
@@ -40,6 +53,8 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
 
   return onHostQueue({
     async cordonNode(task: MachineTask): Promise<{ readonly exists: boolean }> {
+      // After the drain, nothing says which folders the Pods have written to.
+      await noteFolders(task);
       return { exists: await maintenance.cordon(apiAccess(task), task.machine.name, cancellationSignal()) };
     },
 
@@ -198,6 +213,8 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
     async deleteInfrastructure(request: {
       cluster: ClusterIdentity;
     }): Promise<{ readonly removed: readonly string[]; readonly left: readonly string[] }> {
+      const allocation = (await records.load(request.cluster.uid).catch(ifDamaged(undefined)))?.allocation;
+      if (allocation !== undefined) await noteFolders({ ...request, allocation });
       runner.forget(request.cluster.uid);
       return { left: [], ...(await provider.deleteCluster(request.cluster, cancellationSignal())) };
     },

@@ -13,17 +13,23 @@ import { type InPlacePart, goesWithManifest } from '../../domain/rollout/templat
 import { findOwner } from '../../domain/state/owner.ts';
 import type { RemoteFile } from '../seams/command-runner.ts';
 import { safeguardFiles, type BootstrapDataSources } from '../kubeadm/bootstrap-data.ts';
-import { userFiles } from '../kubeadm/bootstrap-files.ts';
+import { revealPasswords, userFiles } from '../kubeadm/bootstrap-files.ts';
 import { KubeadmFailedError, SettingsRestoredError } from '../kubeadm/errors.ts';
 import { type CommandTask, attemptGeneration, cancellationSignal, reportOutput } from '../runtime/progress.ts';
 import type { MachineTask } from '../seams/cluster-scope.ts';
 import { createKnownSecretFilter } from '../store/known-secrets.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { onHostQueue } from '../runtime/placement.ts';
+import { requireHostOf } from '../hosts/host-of-machine.ts';
+import type { HostDeps } from '../hosts/inventory.ts';
+import { setUsers } from '../hosts/set-users.ts';
 
 type SettingsTask = MachineTask & CommandTask & { readonly desired: DesiredCluster; readonly changed: readonly string[] };
 
-export function createSettingsActivities({ bootstrapper, secrets }: Pick<BootstrapDataSources, 'bootstrapper' | 'secrets'>) {
+export function createSettingsActivities(
+  { bootstrapper, secrets }: Pick<BootstrapDataSources, 'bootstrapper' | 'secrets'>,
+  hosts: HostDeps,
+) {
   /** Returns only the files of the parts that change, because commands or a rotation of keys may have changed the others. */
   const changedFiles = async (task: SettingsTask & { readonly registration: NodeRegistration }): Promise<readonly RemoteFile[]> => {
     const { changed, registration } = task;
@@ -47,6 +53,11 @@ export function createSettingsActivities({ bootstrapper, secrets }: Pick<Bootstr
     async changeSettings(task: SettingsTask): Promise<void> {
       const { desired, machine, changed } = task;
       const [target, signal] = [sshTarget(task), cancellationSignal()];
+      if (changed.includes('users')) {
+        const users = findOwner(desired, machine)?.bootstrap.users ?? [];
+        const { host } = await requireHostOf(hosts.inventory, task.cluster, machine.name);
+        await setUsers(hosts, host, { users, passwords: await revealPasswords(users, (ref) => secrets.resolveSecret(ref)) }, signal);
+      }
       const request = { ...task, ...commandOf(task, await bootstrapper.hasRunInit(target, signal)) };
       const files = await changedFiles(request);
       const written = files.map(({ path }) => path);

@@ -20,6 +20,7 @@ import { createRunOnHost } from './run-on-host.ts';
 import { checkTunnel } from './tunnel.ts';
 import { removeLoginScript } from '../../domain/hosts/own-login.ts';
 import { runsSlipway } from './own-host.ts';
+import { lookForVolumeFiles } from './volume-files.ts';
 
 const keyTimeoutMs = 10_000;
 /** Timeout for giving a host's kubelet a new address. That restarts the kubelet, which can be slow to stop. */
@@ -123,6 +124,10 @@ export async function addHost({
     await withKey({ privateKey, hostKey: host.hostKey, jump }, (runner) =>
       createRunOnHost(runner)(host, "removing Slipway's former key", removeLoginScript(replaced), { signal, timeoutMs: moveTimeoutMs }),
     );
+  }
+  if (known === undefined && ordered === undefined) {
+    // The host may have been in an inventory before.
+    await withKey({ privateKey, hostKey: host.hostKey, jump }, (runner) => lookForVolumeFiles({ inventory, runner }, host, signal));
   }
   const others = await withoutGone(inventory, host, look.facts.nodeAddress);
   const findings = [...judgeHost({ ...known, host, ...look, others }), ...ofTunnel];

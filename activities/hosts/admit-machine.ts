@@ -25,7 +25,10 @@ export async function admitMachine(
   if (order.isBehindBastion === true && jumpHost === undefined) return { outcome: 'notYet', reason: 'its cluster has no bastion' };
   const jump = jumpHost && inventory.jumpHosts.through(jumpHost);
   const { timeoutMs } = pool.provisioner;
-  const key = await replaceFirstHostKey({ host: reached, firstHostKey, hostKey, privateKey: login.privateKey, jump, timeoutMs }, signal);
+  const key = await replaceFirstHostKey(
+    { host: reached, firstHostKey, hostKey, privateKey: login.privateKey, jump, timeoutMs, isOrdered: true },
+    signal,
+  );
   if (typeof key === 'object') return { outcome: 'notYet', reason: key.reason };
   // No `addHost` follows that would confirm a bastion's new key, so the next attempt does.
   if (key === 'replaced' && isBastion(order)) return { outcome: 'notYet', reason: 'it still shows the host key from its user data' };

@@ -16,10 +16,15 @@ import { admitMachine } from './admit-machine.ts';
 import { callProvisioner } from './call-provisioner.ts';
 import { BlindPoolError, ProvisionerError } from './pool-errors.ts';
 import { about, findRunning, listOfCluster, listOfPool } from './see-machines.ts';
+import { admitting } from '../../domain/hosts/cloud-access.ts';
+import { canonicalHash } from '../../domain/rollout/canonical-hash.ts';
+import type { CommandRunner } from '../seams/command-runner.ts';
+import { findLockOut } from './lock-out.ts';
 
 /** Dependencies for creating and removing the machines of one provisioner's pool. */
 export type PoolContext = {
   readonly inventory: Inventory;
+  readonly runner: CommandRunner;
   readonly records: Pick<ClusterRecords, 'load' | 'isDeleted'>;
   /** Value of the tag slipway-installation. */
   readonly installation: string;
@@ -120,9 +125,23 @@ async function deleteMachine(order: Order, context: PoolContext): Promise<void> 
 }
 
 async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolContext): Outcome {
-  const { inventory, pool, signal } = context;
+  const { inventory, pool, state, signal } = context;
   await requireSight(context);
-  const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context) };
+  const { parameters } = pool.provisioner;
+  const orders = state.orders.filter((order) => order.cluster.uid === cluster.uid && order.phase !== 'ordered');
+  // After an upgrade or a recovery, no apply has checked that the parameters admit Slipway and the machines.
+  const isUnchecked = before.prepared !== undefined && !before.preparedFor;
+  const lockedOut = isUnchecked ? await findLockOut(context, { state, use: { cluster, ...before }, parameters }, signal) : [];
+  const used = [parameters, ...orders.map(({ spec }) => spec.parameters)];
+  const formerParameters =
+    before.formerParameters ?? (isUnchecked ? [...new Map(used.map((one) => [canonicalHash(one), one])).values()] : undefined);
+  const request = {
+    ...about(context, { cluster }),
+    parameters: admitting(parameters, lockedOut),
+    cluster: await describeCluster(cluster, context),
+    machines: orders.map(({ id, spec: { role }, isBehindBastion }) => ({ order: id, role, ...defined({ isBehindBastion }) })),
+    ...defined({ formerParameters: formerParameters && [...formerParameters] }),
+  };
   const wanted = (await context.records.load(cluster.uid))?.desired.endpoint;
   const endpoint = wanted?.ordered?.pool === pool.name ? { port: wanted.port } : undefined;
   const hasBastion = pool.provisioner.bastion && true;
@@ -136,7 +155,12 @@ async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolCo
     pool.name,
     answer.kind === 'Refusal'
       ? { ...before, cluster, setback: refusedSetback(answer, setback, context) }
-      : { cluster, ...defined({ installation: before.installation }), prepared: answer, preparedFor: preparationHash(pool.provisioner) },
+      : {
+          cluster,
+          ...defined({ installation: before.installation, formerParameters }),
+          prepared: answer,
+          preparedFor: preparationHash(pool.provisioner),
+        },
   );
   return answer.kind === 'Refusal' ? describeRefusal(answer) : undefined;
 }

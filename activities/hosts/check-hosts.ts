@@ -16,6 +16,7 @@ import { lookAtHost } from './look-at-host.ts';
 import { isOff, checkPower } from './power.ts';
 import type { testReachBetween } from './reach-between.ts';
 import { checkTunnel } from './tunnel.ts';
+import { lookForVolumeFiles } from './volume-files.ts';
 
 /**
  * Number of hosts that are checked in parallel. Checking a powered-off host takes ten seconds, and each host tests its connections to all
@@ -77,6 +78,7 @@ export async function checkHosts(
       // A failing jump host is not stored either, because the host would stay in quarantine when the jump host is back.
       const isUnknown = 'failure' in look && look.failure.check === 'jump-host';
       const kept = entry.claim === undefined && !isUnknown ? { findings } : {};
+      if (entry.claim === undefined && !('failure' in look)) await lookForVolumeFiles({ inventory, runner }, { name }, signal);
       const host = await inventory.update(name, (before) => ({ ...before, ...kept, ...defined({ facts }) }));
       if (pull === undefined || 'failure' in look) return { ...entry, host: { ...host, findings } };
       const { stdout } = await runner.run(hostTarget(host), pullScript(pull), { signal, timeoutMs: (pullSeconds + 10) * 1000 });

@@ -18,7 +18,7 @@ export async function claimLoadBalancer(
   const free = entries.filter(({ claim }) => claim?.cluster.uid !== cluster.uid || claim.machine !== undefined);
   for (const entry of free) {
     if (entry.claim !== undefined) throw new HostInUseError(entry.host.name, entry.claim);
-    const reason = whyUnavailable(entry);
+    const reason = whyUnavailable(entry, cluster.uid);
     if (reason !== undefined) throw new HostRefusedError(entry.host.name, cluster.name, reason);
   }
   const claimed = await Promise.all(free.map(async ({ host: { name } }) => ({ name, isOurs: await inventory.claim(name, { cluster }) })));

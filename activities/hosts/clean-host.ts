@@ -8,6 +8,11 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import { SshError } from '../ssh/errors.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { hostTarget } from './host-target.ts';
+import { CommandFailedError } from '../ssh/command-errors.ts';
+import { HostDiskFullError } from './errors.ts';
+import type { HostDeps } from './inventory.ts';
+import { noUsers, setUsers } from './set-users.ts';
+import { lookForVolumeFiles } from './volume-files.ts';
 
 /** Timeout for cleaning a host. Resetting a control plane with many containers takes one to two minutes. */
 export const cleanTimeoutMs = 5 * 60_000;
@@ -33,17 +38,28 @@ export async function whyNotToWipe(
   return { reason: `${losses.join(', ')} is not ${whose}, so the host was not changed`, losses };
 }
 
-/** Cleans a host, unless its owner has joined it to another cluster. Returns undefined if the host is clean. */
+/**
+ * Cleans a host, unless its owner has joined it to another cluster. Also takes back what the manifest's users were granted, and notes the
+ * files that volumes have left. Returns undefined if the host is clean.
+ */
 export async function cleanUnlessReused(
-  runner: CommandRunner,
+  deps: HostDeps,
   host: Host,
   { script, ...expected }: Expected & { readonly script?: string },
   signal: AbortSignal,
 ): Promise<NotCleaned | undefined> {
+  const { runner } = deps;
   const refusal = await whyNotToWipe(runner, host, expected, signal).catch((error: unknown) => ({ reason: explainSilence(error) }));
   if (refusal !== undefined) return refusal;
-  const reason = await cleanHost(runner, host, signal, script);
-  return reason === undefined ? undefined : { reason };
+  try {
+    const reason = await cleanHost(runner, host, signal, script);
+    await setUsers(deps, host, noUsers, signal);
+    if (reason !== undefined) return { reason };
+    await lookForVolumeFiles(deps, { name: host.name, left: expected.was?.cluster }, signal);
+    return undefined;
+  } catch (error) {
+    return { reason: error instanceof CommandFailedError || error instanceof HostDiskFullError ? error.message : explainSilence(error) };
+  }
 }
 
 /**

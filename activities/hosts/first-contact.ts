@@ -9,12 +9,15 @@ import { withKey } from './add-host.ts';
 import { hostTarget } from './host-target.ts';
 import type { NewHostKeys } from './inventory.ts';
 import { NoHostKeyError, readHostKey } from './read-host-key.ts';
+import { keysOnlyScript } from '../../domain/hosts/cloud-login-scripts.ts';
 
 type NewSystem = NewHostKeys & {
   readonly host: Pick<Host, 'name' | 'address' | 'port' | 'user'>;
   readonly privateKey: string;
   readonly jump: Jump | undefined;
   readonly timeoutMs: number;
+  /** True for a cloud's machine, whose sshd then takes only keys. */
+  readonly isOrdered?: true;
 };
 
 /**
@@ -22,7 +25,7 @@ type NewSystem = NewHostKeys & {
  * if it did, `final` if the system shows the final key already, and otherwise the reason.
  */
 export async function replaceFirstHostKey(
-  { host, firstHostKey, hostKey, privateKey, jump, timeoutMs }: NewSystem,
+  { host, firstHostKey, hostKey, privateKey, jump, timeoutMs, isOrdered }: NewSystem,
   signal: AbortSignal,
 ): Promise<'replaced' | 'final' | { readonly reason: string }> {
   try {
@@ -34,8 +37,9 @@ export async function replaceFirstHostKey(
       };
     }
     const target = hostTarget({ ...host, hostKey: firstHostKey.publicKey });
+    const script = isOrdered ? `${replaceHostKeyScript}${keysOnlyScript}` : replaceHostKeyScript;
     const { exitCode, stdout, stderr } = await withKey({ privateKey, hostKey: firstHostKey.publicKey, jump }, (runner) =>
-      runner.run(target, replaceHostKeyScript, { signal, timeoutMs, input: hostKey.privateKey }),
+      runner.run(target, script, { signal, timeoutMs, input: hostKey.privateKey }),
     );
     return exitCode === 0 ? 'replaced' : { reason: `replacing its host key failed: ${lastLines(scrub(stderr || stdout), 1)}` };
   } catch (error) {

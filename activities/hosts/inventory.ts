@@ -1,8 +1,9 @@
 import { hash } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
+import type { BootstrapUser } from '../../api/desired-cluster.ts';
 import type { JumpHost, JumpLogin } from '../../api/host-pool.ts';
 import { providerOf } from '../../api/provider-name.ts';
-import type { Host, HostClaim, HostEntry, MadeMachine } from '../../domain/hosts/host.ts';
+import { afterUse, type Host, type HostClaim, type HostEntry, type MadeMachine } from '../../domain/hosts/host.ts';
 import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import { describeAddress, type HostAndPort } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -62,6 +63,8 @@ export type Inventory = {
   drop(name: string): Promise<void>;
   /** Deletes a host, its SSH key and its claim after a provisioner removed the machine. Ignores hosts that `pool` did not create. */
   forget(name: string, pool: string): Promise<void>;
+  /** Lists the users that any manifest of the host's present and former clusters has named for a Machine of its role. */
+  listEverUsers(name: string): Promise<readonly BootstrapUser[]>;
   /** Returns the text of an OpenSSH private key file. @throws HostNotFoundError */
   loadKey(name: string): Promise<string>;
   /** Returns the SSH host keys for the reinstall that began at `at`: the one for the user data, and the one that replaces it. */
@@ -199,6 +202,19 @@ export function createInventory({
       const host = (await findEntry(name))?.host;
       if (host !== undefined && (host.ordered === undefined || host.pool !== pool)) return;
       for (const key of [hostKey(name), secretKey(name), jumpSecretKey(name), claimKey(name)]) await store.delete(key);
+    },
+    async listEverUsers(name) {
+      const { host, claim } = await find(name);
+      const { formerUses = [] } = claim === undefined ? host : afterUse(host, claim);
+      const users = [...(host.formerUses ?? []), ...formerUses.slice(-1)].map(async ({ cluster, role }) => {
+        const revisions = role === 'load-balancer' ? [] : await createClusterRecords(store).listRevisions(cluster.uid).catch(ifDamaged([]));
+        return revisions
+          .flatMap(({ desired }) =>
+            role === 'control-plane' ? [desired.controlPlane.bootstrap] : desired.machineDeployments.map(({ bootstrap }) => bootstrap),
+          )
+          .flatMap((bootstrap) => bootstrap.users);
+      });
+      return (await Promise.all(users)).flat();
     },
     loadKey: (name) => loadSecret(name, secretKey(name)),
     async ensureHostKeys(name, at) {

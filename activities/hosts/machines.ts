@@ -42,6 +42,7 @@ import type { Runtime } from '../../api/runtime.ts';
 import { runsSlipway } from './own-host.ts';
 import { createSoftwareSpreader } from './spread-software.ts';
 import { fromKeptFile } from '../../domain/hosts/share-scripts.ts';
+import { noUsers, setUsers } from './set-users.ts';
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
@@ -92,7 +93,7 @@ export function createHostMachines(
     // Removing a load balancer touches only Slipway's own files, whatever else the host runs.
     const failure = await (was === undefined
       ? cleanHost(runner, host, signal, removeBalancerScript).then((reason) => (reason === undefined ? undefined : { reason }))
-      : cleanUnlessReused(runner, host, { was, script: cleanScript(host) }, signal));
+      : cleanUnlessReused(deps, host, { was, script: cleanScript(host) }, signal));
     if (failure !== undefined && host.quarantined?.reinstall === undefined) {
       await setQuarantine(inventory, host.name, quarantineFor(failure, was, now()));
     }
@@ -136,6 +137,8 @@ export function createHostMachines(
         const refusal = await whyNotToWipe(runner, host, { was: await describeMachine(cluster, machine) }, signal);
         if (refusal?.losses !== undefined) throw new OwnedByAnotherError(`${refusal.reason}. Take the host out of that cluster, or abort.`);
         if (refusal !== undefined) throw new Error(`host ${host.name}: ${refusal.reason}`);
+        // An earlier release may have left the users of a former Machine.
+        await setUsers(deps, host, noUsers, signal);
       }
       const made = { uid: machineUid, role, owner, version, ...defined({ failureDomain }) };
       await inventory.noteMade(host.name, { cluster, machine }, made);
@@ -229,7 +232,7 @@ export function createHostMachines(
       }
       if (madeAgain !== true) return release(entry, signal);
       const was = await describeMachine(cluster, machine);
-      const failure = await cleanUnlessReused(runner, entry.host, { was, script: cleanScript(entry.host) }, signal);
+      const failure = await cleanUnlessReused(deps, entry.host, { was, script: cleanScript(entry.host) }, signal);
       if (failure !== undefined) {
         throw new Error(`host ${entry.host.name}: ${failure.reason}. Machine ${machine} cannot be created again on it.`);
       }

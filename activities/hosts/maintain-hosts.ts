@@ -54,7 +54,7 @@ function isWaiting({ host: { quarantined, ordered }, claim }: HostEntry): boolea
 
 async function tend({ inventory, runner, forgetNode, signal, warn }: Deps, { host }: HostEntry): Promise<void> {
   const was = host.quarantined?.was;
-  const failure = await cleanUnlessReused(runner, host, { was }, signal);
+  const failure = await cleanUnlessReused({ inventory, runner }, host, { was }, signal);
   if (failure?.losses !== undefined) {
     await setQuarantine(inventory, host.name, quarantineFor(failure, was, Date.now()));
     return warn('a host answers again, and stays in quarantine', { host: host.name, reason: failure.reason });

@@ -5,7 +5,7 @@ import type { Store } from '../seams/store.ts';
 import { ifDamaged } from '../store/errors.ts';
 import { carryOut, compareWithCloud, type PoolContext } from './carry-out.ts';
 
-type Deps = Pick<PoolContext, 'inventory' | 'records' | 'now'> & {
+type Deps = Pick<PoolContext, 'inventory' | 'runner' | 'records' | 'now'> & {
   readonly store: Store;
   /** True if another installation has taken over the cluster with this UID. */
   readonly isTaken: (uid: string) => Promise<boolean>;
@@ -23,7 +23,7 @@ export type DueTasks = Pick<PoolRequest, 'idleSince'> & { readonly tasks: readon
 const wantedMs = 60_000;
 
 /** Finds out from the store what a pool has to do, and does it. */
-export function createPoolTasks({ inventory, store, records, isTaken, now, everyMs = 1_000 }: Deps) {
+export function createPoolTasks({ inventory, runner, store, records, isTaken, now, everyMs = 1_000 }: Deps) {
   // Idle and expiry times count from the worker's start at the earliest, because clusters could not renew their requests without a worker.
   const began = now();
 
@@ -84,7 +84,7 @@ export function createPoolTasks({ inventory, store, records, isTaken, now, every
     ): Promise<string> {
       const [facts, pool] = await Promise.all([readFacts(request), inventory.pools.load(request.pool)]);
       if (facts === undefined || pool === undefined) return 'the pool is removed';
-      const context = { inventory, records, installation: store.id, pool, state: facts.pool, signal, now, pauseMs: everyMs };
+      const context = { inventory, runner, records, installation: store.id, pool, state: facts.pool, signal, now, pauseMs: everyMs };
       if (action === 'list') return compareWithCloud(context);
       const task = (await ownTasks(facts)).find((each) => each.action === action && nameTask(each).subject === subject);
       return task === undefined ? 'no longer needed' : ((await carryOut(task, context)) ?? 'done');

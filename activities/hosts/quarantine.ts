@@ -58,7 +58,7 @@ export async function cleanFreeHost(
     await setQuarantine(inventory, name, before);
     throw error;
   });
-  const failure = await cleanUnlessReused(runner, host, { was, mayLose }, signal);
+  const failure = await cleanUnlessReused({ inventory, runner }, host, { was, mayLose }, signal);
   if (failure === undefined) await endQuarantine({ inventory, forgetNode }, host, signal);
   else await setQuarantine(inventory, name, failure.losses === undefined ? quarantineFor(failure, was, now()) : before);
   return failure?.losses ?? [];

@@ -1,5 +1,4 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import ssh2 from 'ssh2';
 import { renderUserData } from '../../domain/hosts/first-contact.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import { hasHadKey, sshFingerprint } from '../../domain/hosts/ssh-fingerprint.ts';
@@ -13,6 +12,7 @@ import { replaceFirstHostKey } from './first-contact.ts';
 import type { Inventory } from './inventory.ts';
 import { endQuarantine, setQuarantine, type ForgetNode } from './quarantine.ts';
 import { runsSlipway } from './own-host.ts';
+import { publicKeyOf } from '../pki/ssh-keys.ts';
 
 const pollMs = 3_000;
 
@@ -83,10 +83,4 @@ function withNewSystem(host: Host, publicKey: string, now: number): Host {
   if (hasHadKey(host, publicKey)) return host;
   const formerHostKeys = [...(host.formerHostKeys ?? []), sshFingerprint(host.hostKey)];
   return { ...host, hostKey: publicKey.split(' ', 2).join(' '), formerHostKeys, formerUses: [], reinstalledAt: now };
-}
-
-function publicKeyOf(privateKey: string): string {
-  const key = ssh2.utils.parseKey(privateKey);
-  if (key instanceof Error) throw new ReinstallError('its SSH key cannot be read');
-  return `${key.type} ${key.getPublicSSH().toString('base64')}`;
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { fillHostName } from '../../api/cloud-init.ts';
-import type { BootstrapFile, BootstrapSpec, DesiredCluster } from '../../api/desired-cluster.ts';
+import type { BootstrapFile, BootstrapSpec, BootstrapUser, DesiredCluster } from '../../api/desired-cluster.ts';
 import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { findOwner } from '../../domain/state/owner.ts';
@@ -37,12 +37,12 @@ export async function userFiles(request: {
   const [pre = [], post = [], boot = []] = await Promise.all(
     [spec.preKubeadmCommands, spec.postKubeadmCommands, spec.bootCommands ?? []].map(revealAll),
   );
-  const passwords = await Promise.all(spec.users.map(async ({ passwd }) => (passwd === undefined ? undefined : reveal(passwd, resolve))));
+  const passwords = await revealPasswords(spec.users, resolve);
   const setUp = [
     ...(boot.length === 0 ? [] : [startBootCommands]),
     // With a diskSetup, the activity setUpDisks has mounted everything already.
     ...(spec.mounts === undefined || spec.diskSetup !== undefined ? [] : [renderMounts(spec.mounts)]),
-    ...(spec.users.length === 0 ? [] : [renderUsers(spec.users, passwords)]),
+    ...(spec.users.length === 0 ? [] : [renderUsers(spec.users, passwords, { login: { user: machine.ssh?.user ?? 'root' } })]),
   ];
   return [
     ...script(bootCommandsPath, boot),
@@ -52,6 +52,11 @@ export async function userFiles(request: {
     ...commandScript(postKubeadmPath, post, postKubeadmState),
     ...files,
   ];
+}
+
+/** Returns the password hash of each user. */
+export function revealPasswords(users: readonly BootstrapUser[], resolve: (ref: string) => Promise<string>) {
+  return Promise.all(users.map(async ({ passwd }) => passwd && reveal(passwd, resolve)));
 }
 
 async function writtenFile(file: BootstrapFile, { name }: Machine, resolve: (ref: string) => Promise<string>): Promise<RemoteFile> {

@@ -1,8 +1,16 @@
 import type { ObjectQuery } from '../../api/cluster-check.ts';
 import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
 import type { KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read/read-claims.ts';
-import { claimOnNodes, dataOf, listVolumes, locateData, trimVolume } from '../../domain/data/locate-data.ts';
-import { foldersOf } from '../../domain/data/pod-folders.ts';
+import {
+  claimOnNodes,
+  dataOf,
+  listVolumes,
+  locateData,
+  locateFolders,
+  type NodeFolder,
+  trimVolume,
+} from '../../domain/data/locate-data.ts';
+import { foldersOf, pathsOf, type PodWithFolders } from '../../domain/data/pod-folders.ts';
 import { isClaim, splitClaim } from '../../domain/state/machine-data.ts';
 import type { BoundClaim } from '../../domain/data/orphaned-claim.ts';
 import type { HeldData, ObservedVolume } from '../../domain/state/observation.ts';
@@ -34,19 +42,34 @@ const MOST_NODES_FOR_ALL_PODS = 100;
 export async function readData(workload: Reader, access: ApiAccess, signal: AbortSignal): Promise<readonly HeldData[]> {
   const reading = { workload, access, signal };
   const nodes = await workload.readNodes(access, signal);
-  return (await Promise.all([readClaims(reading, nodes), readPodFolders(reading, nodes.length)])).flat();
+  return (await Promise.all([readClaims(reading, nodes), readPods(reading, nodes.length, foldersOf)])).flat();
 }
 
-async function readPodFolders(reading: Reading, nodeCount: number): Promise<readonly HeldData[]> {
+/** Reads in which folders of which Nodes volumes and Pods keep files. */
+export async function readFolders(workload: Reader, access: ApiAccess, signal: AbortSignal): Promise<readonly NodeFolder[]> {
+  const reading = { workload, access, signal };
+  const nodes = await workload.readNodes(access, signal);
+  const [volumes, ofPods] = await Promise.all([
+    list(reading, allVolumes, (volume: KubernetesVolume) => [trimVolume(volume)]),
+    readPods(reading, nodes.length, (pod) => pathsOf(pod).map((path) => ({ path, nodes: [pod.spec?.nodeName ?? ''] }))),
+  ]);
+  return [...locateFolders({ volumes, nodes }), ...ofPods];
+}
+
+async function readPods<Kept>(
+  reading: Reading,
+  nodeCount: number,
+  keep: (pod: PodWithFolders) => readonly Kept[],
+): Promise<readonly Kept[]> {
   const pods = { apiVersion: 'v1', kind: 'Pod' };
-  if (nodeCount <= MOST_NODES_FOR_ALL_PODS) return list(reading, pods, foldersOf);
+  if (nodeCount <= MOST_NODES_FOR_ALL_PODS) return list(reading, pods, keep);
   const selector = { matchLabels: { 'pod-security.kubernetes.io/enforce': 'privileged' } };
   const privileged = await list(
     reading,
     { apiVersion: 'v1', kind: 'Namespace', selector },
     ({ metadata }: { metadata: { name: string } }) => [metadata.name],
   );
-  return (await Promise.all(privileged.map((namespace) => list(reading, { ...pods, namespace }, foldersOf)))).flat();
+  return (await Promise.all(privileged.map((namespace) => list(reading, { ...pods, namespace }, keep)))).flat();
 }
 
 async function readClaims(reading: Reading, nodes: Awaited<ReturnType<Reader['readNodes']>>): Promise<readonly HeldData[]> {

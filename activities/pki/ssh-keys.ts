@@ -1,5 +1,6 @@
 import { createPrivateKey, randomBytes } from 'node:crypto';
 import { encodeOpenSshKey } from '../../api/secrets/openssh-key.ts';
+import ssh2 from 'ssh2';
 
 export type SshKey = {
   /** An OpenSSH private key file ("BEGIN OPENSSH PRIVATE KEY"), as ssh2 and sshd read it. */
@@ -20,4 +21,11 @@ const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 export function createSshKey(comment: string, seed: Uint8Array = randomBytes(32)): SshKey {
   const privateKey = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, seed]), format: 'der', type: 'pkcs8' });
   return encodeOpenSshKey(privateKey.export({ format: 'jwk' }), comment);
+}
+
+/** Returns the line of authorized_keys for a private key file, without a comment. */
+export function publicKeyOf(privateKey: string): string {
+  const key = ssh2.utils.parseKey(privateKey);
+  if (key instanceof Error) throw new Error('the stored SSH key cannot be read');
+  return `${key.type} ${key.getPublicSSH().toString('base64')}`;
 }

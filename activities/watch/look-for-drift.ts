@@ -19,12 +19,16 @@ import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { createKeptObjectsLook } from './look-at-kept-objects.ts';
 import type { createObserver } from './observer.ts';
 import { ownNodePolicy } from '../addons/flannel.ts';
+import { publicClusterInfo } from '../../domain/kubeadm/cluster-info.ts';
 
 /**
  * Milliseconds between two checks of load balancer, kubeadm configuration and network add-on. They cost more than the
  * health check.
  */
 const endpointEveryMs = 35_000;
+
+/** Milliseconds between two deletions of `publicClusterInfo`. Each is a line in the audit log. */
+const hideEveryMs = 10 * 60_000;
 /**
  * Largest cluster, in Machines, whose Nodes are listed at every health check. Larger clusters are listed less often, because each Node adds
  * about 10 kB to the response.
@@ -106,6 +110,13 @@ export function createDriftLook(
     }
     return isThere;
   };
+  /** When this worker has last closed cluster-info, by cluster UID. A `kubeadm upgrade apply` by hand opens it again. */
+  const hiddenAt = new ClusterCache<number>();
+  const hideClusterInfo = async (request: LookRequest, signal: AbortSignal): Promise<void> => {
+    if (now() - (hiddenAt.get(request.cluster.uid) ?? Number.NEGATIVE_INFINITY) < hideEveryMs) return;
+    await workload.deleteObject(apiAccess(request), publicClusterInfo, signal);
+    hiddenAt.set(request.cluster.uid, now());
+  };
   return async (
     request: LookRequest,
     observe: Observe,
@@ -130,6 +141,7 @@ export function createDriftLook(
             ),
           )
         : undefined,
+      observe((signal) => hideClusterInfo(request, signal)),
       observe((signal) => syncKubeconfigs(deps, { access: apiAccess(request) }, signal)),
     ]);
     const need = hosts.known ? hosts.value : undefined;

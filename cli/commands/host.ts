@@ -10,6 +10,7 @@ import {
   type DataLossFlags,
 } from '../flags.ts';
 import type { AddFlags, ImportFlags } from '../hosts/add-hosts.ts';
+import type { FreeFlags } from '../hosts/change-host.ts';
 import type { TryFlags } from '../hosts/try-pool.ts';
 import type { CheckFlags } from '../hosts/check-hosts.ts';
 import type { PatchFlags, PatchScheduleFlags } from '../hosts/patch-hosts.ts';
@@ -177,6 +178,16 @@ function registerUse(command: Command): void {
     .option(dataLossFlag[0], 'delete a machine in state "unknown", whose volumes Slipway cannot see')
     .option(...reasonFlag)
     .action(async (name: string, flags: DataLossFlags) => (await import('../hosts/change-host.ts')).removeHost(name, flags));
+  command
+    .command('free')
+    .summary("free a host that still has files of a cluster's volumes")
+    .description('Lets other clusters get a host in state "has data". Say whether the files of the former cluster\'s volumes go or stay.')
+    .argument(...host)
+    .addOption(new Option('--wipe', 'delete the files').conflicts('keepFiles'))
+    .option('--keep-files', "leave the files, which the next cluster's Pods may then read")
+    .option('-y, --yes', 'do not ask for confirmation')
+    .option(...reasonFlag)
+    .action(async (name: string, flags: FreeFlags) => (await import('../hosts/change-host.ts')).freeHost(name, flags));
   command
     .command('forget')
     .summary('say that you have deleted all machines of a pool yourself')

@@ -10,7 +10,7 @@ import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { hashOfPlans, type MemberPlan, listNamedHosts } from '../../domain/fleet/fleet-plan.ts';
 import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
-import type { PlanFlags } from '../change/show-plan.ts';
+import { type PlanFlags, showAccess } from '../change/show-plan.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { writeValue, type PlanOutputFlags } from '../output.ts';
 import { renderFleetPlan } from '../render/fleet.ts';
@@ -19,6 +19,7 @@ import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { heedOtherFleets } from './other-fleets.ts';
 import { describeComing } from '../../client/hosts/plan-inventory.ts';
+import { planAccess } from '../../client/hosts/cloud-access.ts';
 
 export type FleetManifests = { readonly fleet: DesiredFleet; readonly manifests: readonly ParsedManifest[] };
 
@@ -99,10 +100,15 @@ export async function inParts<Answer>(
 
 /** Prints what the apply of a fleet would do. The exit code says whether there are changes. */
 export async function showFleetPlan(read: FleetManifests, flags: PlanFlags): Promise<void> {
-  const { members, hash = null } = await withTemporal((session) => planFleet(session, read, flags));
+  const pools = read.manifests.flatMap((manifest) => manifest.pools ?? []);
+  const [{ members, hash = null }, access] = await withTemporal((session) =>
+    Promise.all([planFleet(session, read, flags), planAccess(session, pools)]),
+  );
   const { output } = flags;
   const plans = members.map(({ plan }) => plan);
-  if (output === 'json' || output === 'yaml') await writeValue({ kind: 'FleetPlan', ...read.fleet, hash, clusters: plans }, output);
-  else writeData(renderFleetPlan({ ...read.fleet, plans, hash }, colorsFor(process.stdout), { output }));
+  if (output === 'json' || output === 'yaml') {
+    await writeValue({ kind: 'FleetPlan', ...read.fleet, hash, clusters: plans, ...(access.length > 0 && { access }) }, output);
+  } else writeData(renderFleetPlan({ ...read.fleet, plans, hash }, colorsFor(process.stdout), { output }));
+  showAccess(access, output);
   if (hash !== null) process.exitCode = exitCodeOf('differs');
 }

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { currentActor } from '../../client/actor.ts';
-import { ConflictError, NotFoundError } from '../../client/errors.ts';
+import { ConflictError, NotFoundError, UsageError } from '../../client/errors.ts';
 import { askInventory } from '../../client/hosts/ask-inventory.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { parseHost, requireName } from '../arguments/resources.ts';
@@ -11,6 +11,9 @@ import { renderNext } from '../render/next.ts';
 import { writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { removeLoginByHand } from '../../domain/hosts/own-login.ts';
+import { stateOfHost } from '../../domain/hosts/host-state.ts';
+import { findLeftFiles, howToFree } from '../../domain/hosts/volume-files.ts';
+import { printableLine } from '../../domain/printable.ts';
 
 type Reason = { readonly reason?: string };
 
@@ -36,6 +39,34 @@ export async function removeHost(argument: string, { allowDataLoss }: DataLossFl
   if (login === 'removed') return writeStory(`host ${name} was removed from the inventory, and Slipway's login from the host`);
   writeStory(`host ${name} was removed from the inventory, and its stored key was deleted; nothing was changed on the host`);
   writeStory(renderNext([`on the host: ${login === 'left' ? removeLoginByHand : "remove Slipway's key from ~/.ssh/authorized_keys"}`]));
+}
+
+export type FreeFlags = { readonly wipe?: true; readonly keepFiles?: true; readonly yes?: true };
+
+/** Frees a host that has files of a former cluster's volumes. @throws UsageError unless the flags say what becomes of them */
+export async function freeHost(argument: string, { wipe, keepFiles, yes }: FreeFlags): Promise<void> {
+  const name = parseHost(argument);
+  await withTemporal(async (session) => {
+    const [entry] = await askInventory(session, 'listHosts', { names: [name] });
+    const files = entry && findLeftFiles(entry);
+    if (files === undefined) {
+      return writeStory(`host ${name} is ${entry && stateOfHost(entry).state}, and no files keep it; nothing was changed`);
+    }
+    const what = `files of the volumes of cluster ${files.cluster.name} in ${files.folders.map((folder) => printableLine(folder)).join(', ')}`;
+    if (!wipe && !keepFiles) {
+      throw new UsageError({ what: `host ${name} has ${what}`, unchanged: 'nothing was changed', next: [howToFree(name)] });
+    }
+    if (wipe && !(await confirmOrRefuse({ yes, question: `Delete all ${what} on host ${name}?`, what: `this deletes all ${what}` }))) {
+      return writeStory('nothing was changed');
+    }
+    const left = await askInventory(session, 'freeHost', { name, ...(wipe && { wipe: files.folders }) });
+    if (left.length === 0) return writeStory(`host ${name} is free; the ${what} ${wipe ? 'are deleted' : 'stay'}`);
+    throw new ConflictError({
+      what: `host ${name} still has files in ${left.join(', ')}: Slipway deletes no backup, nothing through a mount, and not its own login`,
+      unchanged: 'no other cluster gets the host',
+      next: [`slipway host free ${name} --keep-files   (after you have deleted what must go)`],
+    });
+  });
 }
 
 async function removePool(name: string): Promise<void> {

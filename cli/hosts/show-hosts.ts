@@ -7,6 +7,8 @@ import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { viewHost } from '../views/host-view.ts';
 import { viewPool } from '../views/pool-view.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { stateOfHost } from '../../domain/hosts/host-state.ts';
+import { printableLine } from '../../domain/printable.ts';
 
 export async function listHosts(output: OutputFormat): Promise<void> {
   const [entries, states] = await withTemporal((session) =>
@@ -25,6 +27,7 @@ export async function listHosts(output: OutputFormat): Promise<void> {
   ].flat();
   if (tables.length > 0) writeData(tables.join('\n\n'));
   else writeStory(`the inventory has no host\n${renderNext(['slipway host add ADDRESS --user USER --key-file FILE'])}`);
+  for (const { state, reason = '' } of entries.map(stateOfHost)) if (state === 'has data') writeStory(printableLine(reason));
   for (const problem of pools.flatMap(({ problems }) => problems)) writeStory(problem);
   if (others.some(({ state }) => state === 'unknown')) {
     writeStory(

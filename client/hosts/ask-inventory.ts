@@ -10,6 +10,7 @@ const questions = {
   addHosts: { idPrefix: 'inventory/add', unchanged: 'hosts may have been added: slipway host list shows them', timeoutMs: surveyTimeoutMs },
   checkHosts: { idPrefix: 'inventory/check', unchanged: 'nothing was changed on the hosts', timeoutMs: surveyTimeoutMs },
   cleanHosts: { idPrefix: 'inventory/clean', unchanged: 'hosts that were not cleaned stay in quarantine', timeoutMs: surveyTimeoutMs },
+  freeHost: { idPrefix: 'inventory/free', unchanged: 'no other cluster gets the host', timeoutMs: surveyTimeoutMs },
   cordonHost: { idPrefix: 'inventory/cordon', unchanged: 'nothing was changed' },
   listPools: { idPrefix: 'inventory/list-pools', unchanged: 'nothing was changed' },
   savePools: { idPrefix: 'inventory/save-pools', unchanged: 'no cluster was changed' },

@@ -6,6 +6,7 @@ import { savePools, saveProbes } from './send-hosts.ts';
 import type { ComingHost } from '../../domain/plan/project-hosts.ts';
 import { defined } from '../../api/defined.ts';
 import { listServerTypes } from '../../domain/plan/list-servers.ts';
+import { planAccess } from './cloud-access.ts';
 
 /** What an apply changes in the inventory before it changes a cluster. */
 export type InventoryPlan = {
@@ -27,10 +28,11 @@ export async function planInventory(
   const hosts = distinct(manifests.flatMap((manifest) => manifest.hosts ?? []));
   const pools = distinct(manifests.flatMap((manifest) => manifest.pools ?? []));
   const probes = manifests.flatMap((manifest) => manifest.probes ?? []);
-  const [coming, changedPools, probeChanges] = await Promise.all([
+  const [coming, changedPools, probeChanges, access] = await Promise.all([
     hosts.length === 0 ? [] : findNewHosts(session, { hosts, source }, dialog),
     savePools(session, pools, { dryRun: true, dialog }),
     saveProbes(session, probes, { dryRun: true }),
+    planAccess(session, pools),
   ]);
   return {
     changes: [
@@ -43,11 +45,12 @@ export async function planInventory(
           ({ name, provisioner }) =>
             `Pool ${name} is stored first: the worker runs ${provisioner.command} to make up to ${provisioner.maxMachines} machines`,
         ),
+      ...access.map(({ text }) => text),
       ...probeChanges.map((change) => `The ${change} first`),
     ],
     async carryOut() {
       if (coming.length > 0) await bringHosts(session, { coming, source }, dialog);
-      if (changedPools.length > 0) await savePools(session, pools, { dryRun: false, dialog });
+      if (changedPools.length + access.length > 0) await savePools(session, pools, { dryRun: false, dialog });
       if (probeChanges.length > 0) await saveProbes(session, probes, { dryRun: false });
     },
   };

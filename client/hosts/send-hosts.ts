@@ -9,6 +9,7 @@ import { askInventory } from './ask-inventory.ts';
 import type { HostDialog } from './host-dialog.ts';
 import type { HostWithKey } from './host-with-key.ts';
 import { unlockKey } from './unlock-key.ts';
+import { awaitAccess, planAccess } from './cloud-access.ts';
 
 /** Number of hosts that are added in one request. Results are reported after each request. */
 const sideBySide = 25;
@@ -50,7 +51,7 @@ export async function sendHosts(
   return { refusals, areFit };
 }
 
-/** Saves the host pools that have a provisioner in the inventory. Returns the names of the pools that are new or changed. */
+/** Saves the host pools that have a provisioner in the inventory. Waits for changed rules of their clouds. Returns the names of the new and changed pools. */
 export async function savePools(
   session: TemporalSession,
   pools: readonly ProvisionedPool[],
@@ -66,7 +67,10 @@ export async function savePools(
     };
     texts.push(JSON.stringify({ ...pool, jumpHost }));
   }
-  return askInventory(session, 'savePools', { pools: await sealForInventory(session, texts, 'host-pool'), dryRun });
+  const access = dryRun ? [] : await planAccess(session, pools);
+  const changed = await askInventory(session, 'savePools', { pools: await sealForInventory(session, texts, 'host-pool'), dryRun });
+  await awaitAccess(session, access);
+  return changed;
 }
 
 /** Replaces the liveness probes of host pools in the inventory. Returns one sentence for each pool whose probes change. */

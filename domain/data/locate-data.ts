@@ -92,6 +92,20 @@ export function locateData({ volumes, classes, nodes, nodesUsing }: Storage): re
   );
 }
 
+/** A folder with data, and the Nodes that may have it. */
+export type NodeFolder = { readonly path: string; readonly nodes: readonly string[] };
+
+/** Returns the folders of the `local` and `hostPath` volumes that have been bound. Any Node that may mount one may have files there. */
+export function locateFolders({ volumes, nodes }: Pick<Storage, 'volumes' | 'nodes'>): readonly NodeFolder[] {
+  const index = new NodeIndex(nodes);
+  return volumes.flatMap((volume) => {
+    const { spec = {} } = volume;
+    const path = (spec.local ?? spec.hostPath)?.path;
+    if (path === undefined || (spec.claimRef === undefined && dataOf(volume) === undefined)) return [];
+    return { path, nodes: copiesOf(spec, index, () => []).flatMap((copy) => copy.nodes) };
+  });
+}
+
 const joined = once((names: readonly string[]) => names.join(' '));
 
 type Copy = Pick<HeldData, 'nodes' | 'onAny'>;

@@ -5,6 +5,7 @@ import { isQuarantined } from './host-state.ts';
 import type { MachineRole } from '../state/machine.ts';
 import { controlPlaneSize } from './judge-host.ts';
 import { whyUnfit, type PodTraffic } from './pod-encryption.ts';
+import { belongTo, explainLeftFiles, findLeftFiles, howToFree } from './volume-files.ts';
 
 /** A Machine that needs a host. */
 export type HostRequest = {
@@ -38,13 +39,13 @@ export type HostChoice = {
  */
 export function chooseHosts(requests: readonly HostRequest[], entries: readonly HostEntry[]): HostChoice {
   const free = entries
-    .filter((entry) => whyUnavailable(entry) === undefined)
+    .filter((entry) => whyNotFree(entry) === undefined)
     .map(({ host }) => host)
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const holders = new Map<string, HostRequest>();
   const serve = (request: HostRequest, asked: Set<string>): boolean => {
     const fitting = free
-      .filter((host) => !asked.has(host.name) && refuseRequest(request, host) === undefined)
+      .filter((host) => !asked.has(host.name) && (refuseRequest(request, host) ?? whyKept(host, request.clusterUid)) === undefined)
       .toSorted((a, b) => rank(request, a) - rank(request, b));
     const unheld = fitting.find(({ name }) => !holders.has(name));
     if (unheld !== undefined) {
@@ -80,7 +81,7 @@ export function isTooSmall({ facts }: Host): boolean {
 
 /** Returns how many Machines with these requirements could get a host now. */
 export function countHostsFor(request: Omit<HostRequest, 'machine'>, entries: readonly HostEntry[]): number {
-  return entries.filter((entry) => whyUnavailable(entry) === undefined && refuseRequest(request, entry.host) === undefined).length;
+  return entries.filter((entry) => (whyUnavailable(entry, request.clusterUid) ?? refuseRequest(request, entry.host)) === undefined).length;
 }
 
 /** Returns the architectures of the hosts that meet these requirements, whether they are free or not. */
@@ -100,8 +101,27 @@ export function describeLack(without: HostChoice['without']): string {
     .join('; ');
 }
 
-/** Returns why no Machine can get a host now; undefined if one can. */
-export function whyUnavailable({ host, claim }: HostEntry): string | undefined {
+/** Returns why a cluster cannot get a host now; undefined if it can. */
+export function whyUnavailable(entry: HostEntry, clusterUid: string | undefined): string | undefined {
+  return whyNotFree(entry) ?? whyKept(entry.host, clusterUid);
+}
+
+function whyKept(host: Host, clusterUid: string | undefined): string | undefined {
+  const files = findLeftFiles({ host });
+  if (files === undefined || belongTo(files, clusterUid)) return undefined;
+  return `kept for the files of cluster ${files.cluster.name}'s volumes (${howToFree(host.name)})`;
+}
+
+/** Returns a sentence for each host that would suit a Machine, but has another cluster's files. */
+export function explainKeptHosts(request: HostRequest, entries: readonly HostEntry[]): readonly string[] {
+  return entries.flatMap((entry) => {
+    const files = findLeftFiles(entry);
+    const suits = whyNotFree(entry) === undefined && refuseRequest(request, entry.host) === undefined;
+    return files !== undefined && suits && !belongTo(files, request.clusterUid) ? explainLeftFiles(entry.host.name, files) : [];
+  });
+}
+
+function whyNotFree({ host, claim }: HostEntry): string | undefined {
   if (claim !== undefined) return `in use by cluster ${claim.cluster.name}`;
   if (isQuarantined(host)) return 'in quarantine';
   if (host.cordoned !== undefined) return 'cordoned';
@@ -130,12 +150,15 @@ function explainLack(request: HostRequest, entries: readonly HostEntry[]): strin
   if (request.planned !== undefined) {
     const entry = entries.find(({ host }) => host.name === request.planned);
     const why =
-      entry === undefined ? 'no longer in the inventory' : (whyUnavailable(entry) ?? refuseRequest(request, entry.host) ?? 'taken');
+      entry === undefined
+        ? 'no longer in the inventory'
+        : (whyUnavailable(entry, request.clusterUid) ?? refuseRequest(request, entry.host) ?? 'taken');
     return `the approved plan names host ${request.planned}, which is ${why}`;
   }
   const counts = new Map<string, number>();
   for (const entry of entries) {
-    const reason = refuseRequest(request, entry.host) ?? whyUnavailable(entry) ?? 'taken by another Machine of this cluster';
+    const reason =
+      refuseRequest(request, entry.host) ?? whyUnavailable(entry, request.clusterUid) ?? 'taken by another Machine of this cluster';
     counts.set(reason, (counts.get(reason) ?? 0) + 1);
   }
   const parts = [...counts].toSorted(([, a], [, b]) => b - a).map(([reason, count]) => `${count} ${count === 1 ? 'is' : 'are'} ${reason}`);

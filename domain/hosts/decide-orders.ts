@@ -17,6 +17,7 @@ import {
   isBalancedByCloud,
 } from './order.ts';
 import type { Order, OrderSpec, PoolState, PoolUse, FailedCall } from './order.ts';
+import { listOutdated } from './cloud-access.ts';
 
 export type NewOrder = { readonly pool: PoolState; readonly spec: OrderSpec };
 
@@ -202,6 +203,7 @@ function decideUse(use: PoolUse, orders: readonly Order[], { pool, deleted, now 
     return isDue(use.setback, pool, now) ? task('prepare', 'an order waits for it') : [];
   }
   if (use.isRestoring === true) return [];
+  if (listOutdated(pool).includes(use) && isDue(use.setback, pool, now)) return task('prepare', 'the parameters have changed');
   const order = (spec: OrderSpec | undefined, reason: string): readonly PoolTask[] =>
     spec === undefined ? [] : [{ action: 'order', use, spec, reasons: [reason] }];
   // Waits until a former bastion is gone, because the next one may need its floating IP.

@@ -1,6 +1,7 @@
 import type { ClusterIdentity } from '../state/identity.ts';
 import type { HostEntry } from './host.ts';
 import { isOrderOf, type PoolState } from './order.ts';
+import { explainLeftFiles, findLeftFiles } from './volume-files.ts';
 
 /** Returns a sentence for each host or machine on which something of a deleted cluster is left, or may be. */
 export function describeLeft(
@@ -24,5 +25,9 @@ export function describeLeft(
         : [`pool ${name} has not found ${unseen.join(', ')}; check in the cloud that they, their network and their balancer are gone`]),
     ];
   });
-  return [...onHosts, ...inPools];
+  const withFiles = hosts.flatMap((entry) => {
+    const files = findLeftFiles(entry);
+    return files?.cluster.uid === cluster.uid ? [explainLeftFiles(entry.host.name, files)] : [];
+  });
+  return [...onHosts, ...withFiles, ...inPools];
 }

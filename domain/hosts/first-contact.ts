@@ -13,6 +13,7 @@ export function renderUserData({
   const rights = user === 'root' ? {} : { sudo: 'ALL=(ALL) NOPASSWD:ALL', shell: '/bin/bash' };
   const config = {
     ssh_keys: { ed25519_private: hostKey.privateKey, ed25519_public: hostKey.publicKey },
+    ssh_pwauth: false,
     // Each sudo waits for DNS timeouts if the host's name is not in /etc/hosts.
     ...(user === 'root' ? { disable_root: false } : { manage_etc_hosts: 'localhost' }),
     // "default" keeps the OS image's default user, to which the cloud provider adds the SSH key of the cloud account.

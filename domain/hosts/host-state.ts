@@ -1,7 +1,8 @@
 import { defined } from '../../api/defined.ts';
 import type { Host, HostClaim, HostEntry } from './host.ts';
+import { explainLeftFiles, findLeftFiles } from './volume-files.ts';
 
-export type HostState = 'free' | 'in use' | 'cordoned' | 'quarantined' | 'never checked' | 'being removed' | 'bastion';
+export type HostState = 'free' | 'in use' | 'cordoned' | 'quarantined' | 'has data' | 'never checked' | 'being removed' | 'bastion';
 
 /** Stands in for a cluster UID to reserve a host that a provisioner is about to delete. */
 const removalUid = 'removal';
@@ -21,6 +22,8 @@ export function stateOfHost({ host, claim }: HostEntry): { readonly state: HostS
   const failures = findings.filter(({ severity }) => severity === 'failure');
   if (failures.length > 0) return { state: 'quarantined', reason: failures.map(({ message }) => message).join('; ') };
   if (cordoned !== undefined) return { state: 'cordoned', reason: cordoned.reason };
+  const files = findLeftFiles({ host });
+  if (files !== undefined) return { state: 'has data', reason: explainLeftFiles(host.name, files) };
   return { state: host.facts === undefined ? 'never checked' : 'free' };
 }
 

@@ -42,6 +42,8 @@ export type Host = {
   readonly reuseForControlPlane?: false;
   /** The host's last two different uses since Slipway added or reinstalled it. Cleaning does not remove what root may have left there. */
   readonly formerUses?: readonly HostUse[];
+  /** Undefined: Slipway has never looked. */
+  readonly volumeFiles?: VolumeFiles;
   /** Problems that the latest host check found. If one is a failure, no Machine gets the host until a later check passes. */
   readonly findings?: readonly HostFinding[];
   /** Set if a user has taken the host out of use. No Machine gets it then. */
@@ -57,6 +59,12 @@ export type Host = {
 };
 
 export type HostUse = { readonly cluster: Pick<ClusterIdentity, 'name' | 'uid'>; readonly role: MachineRole | 'load-balancer' };
+
+/**
+ * Folders of a cluster's volumes on a host. While the cluster uses the host, those that may have files; afterwards those that do. Only that
+ * cluster gets the host then, and its `heirs`: the UIDs of clusters that were recovered from its backups.
+ */
+export type VolumeFiles = { readonly cluster: HostUse['cluster']; readonly folders: readonly string[]; readonly heirs?: readonly string[] };
 
 export type OrderedHost = {
   /** Hash of the machine specification that the host was ordered with. Only Machines that request the same hash get the host. */

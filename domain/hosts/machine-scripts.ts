@@ -2,6 +2,7 @@ import { SAFEGUARD_NAMES, type Safeguards } from '../../api/safeguards.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { guardAgainstUpdates, removeUpdateGuards, writeLines } from './system/linux.ts';
 import { clusterKeyPath } from '../kubeadm/paths.ts';
+import { publicClusterInfo } from '../kubeadm/cluster-info.ts';
 
 /** Folder in which Slipway stores data on a host: which cluster uses it, and which software was installed. */
 export const hostFolder = '/var/lib/slipway/host';
@@ -109,6 +110,12 @@ config=$(kube get configmap kubelet-config -o 'jsonpath={.data.kubelet}')
   printf '%s\\n' "$config" | sed '/^serverTLSBootstrap:/d; s/^/    /'
   echo '    serverTLSBootstrap: true'
 } | kube patch configmap kubelet-config --patch-file /dev/stdin`;
+
+/** Lets `kubeadm join` find the cluster with a token again. Runs on a control plane. */
+export const showClusterInfoScript = `${withKubectl}
+name=${publicClusterInfo.metadata.name}
+kube --namespace kube-public get rolebinding "$name" >/dev/null 2>&1 ||
+  kube --namespace kube-public create rolebinding "$name" --role "$name" --user system:anonymous`;
 
 /** Removes the cluster's key, and the keys that `lendKeyScript` has left. */
 function revokeClusterKey(user: string): string {

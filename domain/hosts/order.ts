@@ -80,8 +80,10 @@ export type PoolUse = {
   /** Set until a recovery has restored all orders of the cluster. */
   readonly isRestoring?: true;
   readonly prepared?: ProvisionerAnswer<'PrepareRequest'>;
-  /** The `preparationHash` that the pool had when the provisioner answered the PrepareRequest. */
+  /** The `preparationHash` that the pool had when the provisioner answered the PrepareRequest. Empty if an earlier release has asked. */
   readonly preparedFor?: string;
+  /** Parameters that the cluster may have been prepared with before an upgrade of Slipway or a recovery. */
+  readonly formerParameters?: readonly KnownParameters[];
   /** Set once the provisioner has failed to clean up after the cluster. While unset, a recorded failure is that of a PrepareRequest. */
   readonly phase?: 'leaving';
   readonly setback?: FailedCall;

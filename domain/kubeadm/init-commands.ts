@@ -5,6 +5,7 @@ import { kubeadmConfigPath } from './paths.ts';
 import { quote } from './quote.ts';
 import { waitForApiServer } from './wait-for-api-server.ts';
 import { chooseSigner } from './key-scripts.ts';
+import { publicClusterInfo } from './cluster-info.ts';
 
 /**
  * Returns the commands for `kubeadm init`, split into three runs for speed. In a single run the controllers would start with the API server
@@ -29,6 +30,7 @@ export function initCommands(
     ...beforeWrites,
     ...authorizeAdminConf(machine, options),
     run('configure'),
+    hideClusterInfo(machine, options),
     chooseSigner,
     ...finalizeKubelet(options),
     ...registerEtcdPod(machine, options),
@@ -50,6 +52,13 @@ function authorizeAdminConf(machine: Machine, options: KubeadmOptions): readonly
     `  ${kubectl} create clusterrolebinding ${name} --clusterrole=cluster-admin --group=${name}`,
     'fi',
   ];
+}
+
+/** Never fails, because the health watch deletes the binding too. */
+function hideClusterInfo({ address }: Machine, { apiServerPort }: KubeadmOptions): string {
+  const { namespace, name } = publicClusterInfo.metadata;
+  const path = `/apis/${publicClusterInfo.apiVersion}/namespaces/${namespace}/rolebindings/${name}`;
+  return `kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://${address}:${apiServerPort} --request-timeout=10s delete --raw ${path} >/dev/null || true`;
 }
 
 /**

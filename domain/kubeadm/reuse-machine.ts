@@ -1,5 +1,5 @@
 import { stopKubeVip } from './kube-vip.ts';
-import { beforeKubeadmPath, bootstrapCompletePath, bootstrapFolder, kubeadmDonePath } from './paths.ts';
+import { beforeKubeadmPath, bootstrapCompletePath, bootstrapFolder, kubeadmDonePath, usersPath } from './paths.ts';
 import { quote } from './quote.ts';
 import { restoreFolder } from './restore-data.ts';
 import { killContainers, podNetworkUnit } from './scripts.ts';
@@ -73,7 +73,7 @@ find manifests.stopped -name '*.yaml' -exec mv -f {} manifests/ \\; 2>/dev/null 
 rm -f ${ofKubeadm.join(' ')} ${markPath}
 # The restored cluster may have another authority than the one that has signed these.
 rm -f /var/lib/kubelet/pki/kubelet-client-* /var/lib/kubelet/pki/kubelet-server-*
-rm -f ${kubeadmDonePath} ${bootstrapCompletePath}
+rm -f ${kubeadmDonePath} ${bootstrapCompletePath} ${usersPath}
 # A failed bootstrap puts this archive back. Its own would include the Pods' volumes.
 tar --create --file=${beforeKubeadmPath} --directory=/ etc/kubernetes
 # Only kubeadm writes this file again, so an interrupted installation does not pass for a complete one.

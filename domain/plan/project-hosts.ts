@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ProjectedStep } from './project-step.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
-import { chooseHosts, type HostRequest, isTooSmall } from '../hosts/choose-hosts.ts';
+import { chooseHosts, explainKeptHosts, type HostRequest, isTooSmall } from '../hosts/choose-hosts.ts';
 import { afterUse, describeOtherUse, type Host, type HostEntry } from '../hosts/host.ts';
 import { findOwner } from '../state/owner.ts';
 import type { PodTraffic } from '../hosts/pod-encryption.ts';
@@ -55,6 +55,8 @@ export function projectHosts(
       ).chosen;
     const fit = choose(defined({ podTraffic }), new Map());
     const chosen = new Map([...fit, ...choose({}, fit)]);
+    const lacking = requests.filter(({ machine }) => !held.has(machine) && !chosen.has(machine));
+    warnings.push(...lacking.flatMap((request) => explainKeptHosts(request, inventory)));
     for (const { machine, role } of requests) {
       const host = entries.get(held.get(machine) ?? chosen.get(machine) ?? '')?.host;
       if (host === undefined) continue;

@@ -10,15 +10,19 @@ export function findLackingHosts(request: {
   /** Names of the pools whose provisioners make hosts on demand. */
   readonly pools: readonly string[];
   readonly entries: readonly HostEntry[];
+  /** UID of the cluster that the new one replaces. */
+  readonly clusterUid?: string;
 }): readonly string[] {
-  const { machines, loadBalancerHosts, pools, entries } = request;
+  const { machines, loadBalancerHosts, pools, entries, clusterUid } = request;
   const unusable = loadBalancerHosts.flatMap((name) => {
     const entry = entries.find(({ host }) => host.name === name);
-    const why = entry === undefined ? 'not in the inventory' : whyUnavailable(entry);
+    const why = entry === undefined ? 'not in the inventory' : whyUnavailable(entry, clusterUid);
     return why === undefined ? [] : [`host ${name} of the load balancer is ${why}`];
   });
   const requests = machines.flatMap(({ name, role, failureDomain, infrastructure: { ssh } }) =>
-    ssh === undefined || pools.includes(ssh.pool ?? '') ? [] : [{ machine: name, role, requirements: ssh, ...defined({ failureDomain }) }],
+    ssh === undefined || pools.includes(ssh.pool ?? '')
+      ? []
+      : [{ machine: name, role, requirements: ssh, ...defined({ failureDomain, clusterUid }) }],
   );
   const others = entries.filter(({ host }) => !loadBalancerHosts.includes(host.name));
   const { without } = chooseHosts(requests, others);

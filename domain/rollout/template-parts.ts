@@ -15,7 +15,7 @@ export const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 
 export type StaticPod = (typeof staticPods)[number];
 
 /** The parts that can change in place. So can files, whose parts are named by their paths. */
-const inPlace = [...staticPods, 'kubelet', 'certSANs', "etcd's certSANs", 'control-plane taint', 'secretsEncryption'] as const;
+const inPlace = [...staticPods, 'kubelet', 'certSANs', "etcd's certSANs", 'control-plane taint', 'secretsEncryption', 'users'] as const;
 export type InPlacePart = (typeof inPlace)[number];
 
 /** Arguments that count only when a Node or member registers, or that would cut it off from its data. */

@@ -11,6 +11,8 @@ type State = {
 export const access: Migration = {
   version: 5,
   generation: 30,
+  // Earlier releases left the rules that a pool's parameters had lost, so each cluster is prepared again.
+  poolUse: (use) => (use['prepared'] === undefined ? use : { ...use, preparedFor: '' }),
   cluster: (state: State) => (hasDeclinedFirewall(state) ? { ...state, desired: { ...state.desired, firewall: { isOff: true } } } : state),
 };
 

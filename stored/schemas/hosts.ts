@@ -131,6 +131,9 @@ export const host = objectOf<Host>()({
   packageRepository: packageRepository.exactOptional(),
   reuseForControlPlane: z.literal(false).exactOptional(),
   formerUses: z.array(hostUse).exactOptional(),
+  volumeFiles: z
+    .strictObject({ cluster: z.strictObject({ name: z.string(), uid: z.string() }), folders: lines, heirs: lines.exactOptional() })
+    .exactOptional(),
   findings: z.array(hostFinding).exactOptional(),
   cordoned: hostNote.exactOptional(),
   quarantined: hostQuarantine.exactOptional(),

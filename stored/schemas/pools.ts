@@ -43,6 +43,7 @@ export const poolUse = objectOf<PoolUse>()({
   isRestoring: flag,
   prepared: prepared.exactOptional(),
   preparedFor: z.string().exactOptional(),
+  formerParameters: z.array(knownParameters).exactOptional(),
   phase: z.literal('leaving').exactOptional(),
   setback: failedCall.exactOptional(),
 });

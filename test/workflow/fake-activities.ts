@@ -387,6 +387,7 @@ function inventoryActivities(act: Act): ReturnType<typeof createInventoryActivit
     listPools: () => act('listPools').then(() => []),
     savePools: () => act('savePools').then(() => []),
     saveProbes: () => act('saveProbes').then(() => []),
+    freeHost: () => act('freeHost').then(() => []),
     forgetPoolMachines: () => act('forgetPoolMachines').then(() => false),
     removePool: () => act('removePool').then(() => false),
     lookAtKubeadmCluster: adopting('lookAtKubeadmCluster'),

@@ -28,6 +28,7 @@ export const requestKinds = {
   exportBackupKeys: 'change',
   findFleets: 'restricted',
   forgetPoolMachines: 'change',
+  freeHost: 'change',
   issueKubeconfig: 'restricted',
   issueMachineAccess: 'restricted',
   listAuditLogs: 'read',

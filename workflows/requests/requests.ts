@@ -86,7 +86,7 @@ export async function checkSource(input: Parameters<Requests['checkSource']>[0])
 
 export const { listHosts, cordonHost, removeHost, listPools, savePools, removePool } = answering;
 export const { saveProbes, forgetPoolMachines } = answering;
-export const { checkHosts, continueAll, reportBackups } = surveying;
+export const { checkHosts, freeHost, continueAll, reportBackups } = surveying;
 export const { listUnmanaged } = answering;
 
 /** Adds hosts in parallel. Returns one result for each, in the order of the request. */

@@ -31,8 +31,8 @@ export type KubernetesVolume = {
     readonly capacity?: Quantities;
     readonly claimRef?: { readonly namespace?: string; readonly name?: string; readonly uid?: string };
     readonly nodeAffinity?: { readonly required?: KubernetesNodeSelector };
-    readonly local?: object;
-    readonly hostPath?: object;
+    readonly local?: { readonly path?: string };
+    readonly hostPath?: { readonly path?: string };
   };
   readonly status?: { readonly phase?: string };
 };

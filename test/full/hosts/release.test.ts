@@ -21,6 +21,7 @@ import { getCluster } from '../../e2e/harness/views.ts';
 import { lendHosts } from './lend-hosts.ts';
 import { ignored, installByHand } from './plain-kubeadm.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
+import { healthAndVersion, listPublicPaths } from './stranger.ts';
 
 const installed = useInstallation('release');
 const patient = { timeout: 5 * 60_000, interval: 3_000 };
@@ -69,6 +70,7 @@ test('a release survives a killed worker, restarts nothing, and forgets keys and
     await succeed(['generate', 'cluster', 'lab', '--infrastructure', 'ssh', '--worker-machine-count', '0']),
   );
   await succeed(['apply', '-f', file('lab.yaml'), '--yes']);
+  expect(await listPublicPaths(plane)).toEqual(healthAndVersion);
   await readInside(plane, 'kubectl --kubeconfig /etc/kubernetes/admin.conf create secret generic kept --from-literal=word=canary');
   await succeed(['backup', 'create', 'lab']);
   const [{ uid }, { secrets, store }, before] = await Promise.all([
@@ -144,6 +146,7 @@ test('a released cluster is adopted again with its safeguards and its key for Se
   await succeed([...adopt, '--take-over']);
   await expect.poll(async () => (await getCluster(installed(), 'lab')).operation?.phase, patient).toBe('Succeeded');
   expect(await run(['apply', '--yes', '-f', file('found.yaml')])).toMatchObject({ code: 0, stderr: expect.stringContaining('unchanged') });
+  await expect.poll(() => listPublicPaths(plane), patient).toEqual(healthAndVersion);
   const [{ uid }, { secrets }] = await Promise.all([getCluster(installed(), 'lab'), openInstallationStore(installed())]);
   expect((await secrets.listSecretsKeys(uid))['1']).toBe(secretsKey);
   expect(search(await collectSources(installed()), await clusterKeyMaterial(installed(), { uid, machineUids: [] }))).toEqual([]);
@@ -152,4 +155,5 @@ test('a released cluster is adopted again with its safeguards and its key for Se
   const backup = (await succeed(['backup', 'create', 'lab'])).trim();
   await succeed(['recover', 'lab', '--backup', backup, '--yes']);
   expect(atob(await kubectl('get secret kept -o jsonpath={.data.word}'))).toBe('canary');
+  expect(await listPublicPaths(plane)).toEqual(healthAndVersion);
 });

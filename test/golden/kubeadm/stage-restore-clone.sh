@@ -101,6 +101,7 @@ kubectl --kubeconfig /etc/kubernetes/super-admin.conf --server https://172.30.4.
   kubectl --kubeconfig /etc/kubernetes/super-admin.conf --server https://172.30.4.10:6443 --request-timeout=10s create clusterrolebinding kubeadm:cluster-admins --clusterrole=cluster-admin --group=kubeadm:cluster-admins
 fi
 kubeadm init --config /var/lib/slipway/bootstrap/kubeadm.yaml --skip-phases=preflight,certs,kubeconfig,etcd,control-plane/apiserver,kubelet-start,wait-control-plane,kubelet-finalize,addon --skip-token-print --skip-certificate-key-print
+kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://172.30.4.10:6443 --request-timeout=10s delete --raw /apis/rbac.authorization.k8s.io/v1/namespaces/kube-public/rolebindings/kubeadm:bootstrap-signer-clusterinfo >/dev/null || true
 signer=ca.crt
 if [ "$(grep -c 'END CERTIFICATE' /etc/kubernetes/pki/ca.crt)" -gt 1 ]; then signer=ca-signing.crt; sed '/END CERTIFICATE/q' /etc/kubernetes/pki/ca.crt >/etc/kubernetes/pki/$signer; fi
 if grep -qs "cluster-signing-cert-file=/etc/kubernetes/pki/ca" /etc/kubernetes/manifests/kube-controller-manager.yaml && ! grep -q "signing-cert-file=/etc/kubernetes/pki/$signer" /etc/kubernetes/manifests/kube-controller-manager.yaml; then

@@ -54,6 +54,7 @@ import {
 } from '../../../domain/hosts/share-scripts.ts';
 import { beginStagingScript, receiveRuntimeScript, switchRuntimeScript } from '../../../domain/hosts/runtime-scripts.ts';
 import { installLoginScript, removeLoginScript } from '../../../domain/hosts/own-login.ts';
+import { lookForVolumeFilesScript, wipeVolumeFilesScript } from '../../../domain/hosts/volume-files.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
@@ -99,6 +100,8 @@ const rendered = {
   tryEndpointScript: tryEndpointScript({ host: address, port: 6443 }),
   readMarksScript: readMarksScript('uid'),
   writeMarkScript: writeMarkScript('uid', 'mark'),
+  lookForVolumeFilesScript: lookForVolumeFilesScript({ cluster: { name: 'a', uid: id }, folders: ['/data'] }),
+  wipeVolumeFilesScript: wipeVolumeFilesScript({ user }, ['/data']),
   admitClusterScript: admitClusterScript({ user, authorizedKey: 'ssh-ed25519 AAAA' }),
   awaitListenersScript: awaitListenersScript(site),
   balancerStatusScript: balancer.balancerStatusScript(address),

@@ -9,7 +9,7 @@ import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import type { Provisioner } from '../../../api/host-pool.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
 import { viewPool } from '../../../cli/views/pool-view.ts';
-import { removalOrder } from '../../../domain/hosts/order.ts';
+import { preparationHash, removalOrder } from '../../../domain/hosts/order.ts';
 import { wholeCluster } from '../../unit/domain/rollout/support/rolling.ts';
 import { lendHost } from '../hosts/support/lent-host.ts';
 import { noSoftware } from '../hosts/support/no-software.ts';
@@ -19,13 +19,18 @@ import { temporaryDirectory } from '../store/temporary-directory.ts';
 import { fileCloud } from './file-cloud.ts';
 import { poolOf } from './pool-of.ts';
 import { tendPool } from './tend-pool.ts';
+import { PROVISIONER_API_VERSION } from '../../../api/provisioner-protocol.ts';
+import { terminalDialog } from '../../../cli/hosts/terminal-dialog.ts';
+import { planInventory } from '../../../client/hosts/plan-inventory.ts';
+import { inventorySession } from '../cli/support/inventory-session.ts';
 
 const { identity: cluster, desired } = wholeCluster(1, 1);
 const patient = { timeout: 20_000, interval: 20 };
 
 /** Opens a store and a fake cloud. Every machine answers SSH with a host key that Slipway has not made. */
 async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredCluster, 'endpoint'> = {}) {
-  const [{ inventory, runner, box, folder, run }, cloud, { port }] = await Promise.all([openInventory(), temporaryDirectory(), lendHost()]);
+  const [open, cloud, { port }] = await Promise.all([openInventory(), temporaryDirectory(), lendHost()]);
+  const { inventory, runner, box, folder, run } = open;
   await mkdir(`${cloud}/machines`);
   const env = Object.entries({ CLOUD: cloud, PORT: String(port) }).map(([name, value]) => ({ name, value }));
   const world = { isDeleted: false, skippedMs: 0 };
@@ -51,9 +56,11 @@ async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredClu
     world,
     inventory,
     run,
+    open,
+    pool: (other: Partial<Provisioner>) => poolOf(fileCloud, { env, ...other }),
     start: async () => {
       await inventory.pools.save(poolOf(fileCloud, { env, ...change }));
-      tending = tendPool({ inventory, store, records, now }, signal);
+      tending = tendPool({ inventory, runner, store, records, now }, signal);
     },
     /** Asks for hosts as the cluster workflow does, and returns the error. */
     claim: (count: number) => {
@@ -63,6 +70,7 @@ async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredClu
     },
     write: (path: string, text = '') => writeFile(`${cloud}/${path}`, text),
     remove: (path: string) => rm(`${cloud}/${path}`),
+    lastPrepareRequest: async (): Promise<unknown> => JSON.parse(await readFile(`${cloud}/prepared`, 'utf8')),
     machines: () => readdir(`${cloud}/machines`),
     calls: async () => (await readFile(`${cloud}/calls`, 'utf8')).trim().split('\n'),
     view: async () => (await inventory.pools.list()).map((pool) => viewPool(pool, []))[0],
@@ -259,4 +267,53 @@ test('a machine that is still listed after its DeleteRequest is not forgotten', 
   await cloud.write('DeleteRequest', `answer '"DeleteAnswer"'`);
   await cloud.start();
   await expect(cloud.delete()).rejects.toThrow('is still listed after its DeleteRequest');
+});
+
+/** Opens a cloud with a running cluster that was prepared by these parameters, and whose machine sees Slipway come from 192.0.2.7. */
+async function openPrepared(parameters: Provisioner['parameters'], { isUpgraded = false } = {}) {
+  const cloud = await openCloud({ parameters });
+  await (await cloud.addMachine('m-1')).become({ from: '192.0.2.7 50000 10.0.0.2 22' });
+  await cloud.inventory.pools.saveUse('cloud', {
+    cluster,
+    prepared: { apiVersion: PROVISIONER_API_VERSION, kind: 'PrepareAnswer' },
+    preparedFor: isUpgraded ? '' : preparationHash({ parameters }),
+  });
+  await cloud.write('PrepareRequest', 'printf %s "$request" >"$CLOUD/prepared"');
+  await cloud.start();
+  const dialog = terminalDialog();
+  const plan = (other: Provisioner['parameters']) =>
+    planInventory(inventorySession(cloud.open), [{ cluster: desired, pools: [cloud.pool({ parameters: other })] }], 'a file', dialog);
+  return { ...cloud, plan };
+}
+
+test("an apply shows narrower networks, waits for the cloud's rules, and takes them up again after a failure", async () => {
+  const cloud = await openPrepared({});
+  const narrow = { sshNetworks: ['192.0.2.0/24'] };
+  await cloud.write('PrepareRequest', 'echo the cloud is down >&2; exit 1');
+  const failing = await cloud.plan(narrow);
+  expect(failing.changes).toContain(`Pool cloud changes the access to cluster ${cluster.name}: sshNetworks - all + 192.0.2.0/24`);
+  await expect(failing.carryOut()).rejects.toThrow(/does not have the new rules .*the cloud is down/);
+  const repeated = await cloud.plan(narrow);
+  expect(repeated.changes).toEqual([expect.stringContaining('has yet to give')]);
+  await cloud.remove('PrepareRequest');
+  cloud.world.skippedMs = 60_000;
+  await repeated.carryOut();
+  expect((await cloud.plan(narrow)).changes).toEqual([]);
+});
+
+test('networks that would lock Slipway out are refused before anything is stored', async () => {
+  const cloud = await openPrepared({});
+  await expect(cloud.plan({ sshNetworks: ['198.51.100.0/24'] })).rejects.toThrow('would lock out 192.0.2.7/32 (Slipway)');
+  expect(await cloud.inventory.pools.list()).toMatchObject([{ parameters: {} }]);
+});
+
+test('after an upgrade, a cluster is prepared again with its former parameters, and Slipway stays admitted', async () => {
+  const parameters = { sshNetworks: ['198.51.100.0/24'] };
+  const cloud = await openPrepared(parameters, { isUpgraded: true });
+  await expect.poll(() => cloud.inventory.pools.findUse('cloud', cluster.uid), patient).toHaveProperty('preparedFor');
+  expect(await cloud.lastPrepareRequest()).toMatchObject({
+    parameters: { sshNetworks: ['198.51.100.0/24', '192.0.2.7/32'] },
+    formerParameters: [parameters, {}],
+    machines: [{ order: 'm-1', role: 'worker' }],
+  });
 });

@@ -125,7 +125,7 @@ async function openNew() {
     store,
     records,
     run,
-    start: () => void (worker = tendPool({ inventory, store, records, now: Date.now }, signal)),
+    start: () => void (worker = tendPool({ inventory, runner, store, records, now: Date.now }, signal)),
     restore: (
       backup: Backup & { isRunning?: true },
       { through = store, carriers = [] }: { through?: Store; carriers?: readonly string[] } = {},

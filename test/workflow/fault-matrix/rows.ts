@@ -255,6 +255,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   savePools: lent,
   removePool: lent,
   forgetPoolMachines: lent,
+  freeHost: lent,
   saveProbes: lent,
   makeTrialMachine: asked,
   removeTrialMachine: asked,

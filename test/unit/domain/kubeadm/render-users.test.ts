@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { BootstrapUser } from '../../../../api/desired-cluster.ts';
 import { renderUsers } from '../../../../domain/kubeadm/render-users.ts';
 
@@ -18,70 +18,27 @@ const everything: BootstrapUser = {
 };
 const hostile: BootstrapUser = { name: "o'brien", groups: '$(id)', sudo: '`id`', sshAuthorizedKeys: ["ssh-ed25519 AAAA it's; rm -rf /"] };
 
-/** Runs the script that creates a Machine's users with stubs for useradd and others, and returns each call with its arguments. */
-function play(users: readonly BootstrapUser[], hashes: readonly (string | undefined)[]): string {
-  const commands = [
-    'id() { return 1; }',
-    'getent() { return 2; }',
-    'groupadd() { printf \'groupadd [%s]\\n\' "$@"; }',
-    "usermod() { printf 'usermod'; printf ' [%s]' \"$@\"; echo; }",
-    "useradd() { printf 'useradd'; printf ' [%s]' \"$@\"; echo; }",
-    'chpasswd() { printf \'chpasswd %s: \' "$*"; cat; }',
-  ];
-  return execFileSync('sh', ['-eu'], { encoding: 'utf8', input: [...commands, renderUsers(users, hashes)].join('\n') });
-}
+const login = { user: 'lender' };
 
-describe('creating the users of a kubeadm configuration', () => {
-  test('the script that creates users matches its golden file', async () => {
-    const users = [
-      everything,
-      { name: 'plain', sshAuthorizedKeys: [] },
-      { name: 'retired', inactive: true as const, sshAuthorizedKeys: [] },
-    ];
-    await expect(`${renderUsers(users, ['$6$salt$hash', undefined, undefined])}\n`).toMatchFileSnapshot('../../../golden/kubeadm/users.sh');
+// test/full/hosts/logins.test.ts runs the script on a host.
+test('the script that sets users matches its golden file', async () => {
+  const users = [everything, { name: 'plain', sshAuthorizedKeys: [] }, { name: 'retired', inactive: true as const, sshAuthorizedKeys: [] }];
+  const script = renderUsers(users, ['$6$salt$hash'], { login, earlier: [{ name: 'former', sshAuthorizedKeys: [key] }] });
+  await expect(`${script}\n`).toMatchFileSnapshot('../../../golden/kubeadm/users.sh');
+});
+
+test.each([[[everything]], [[hostile]], [[]]])(
+  'the script has valid syntax for ordinary names, shell characters and no users (%#)',
+  (users) => {
+    const script = renderUsers(users, ["it's $HOME"], { login, earlier: users });
+    expect(() => execFileSync('sh', ['-n'], { input: script, stdio: 'pipe' })).not.toThrow();
+  },
+);
+
+test("a user's password is locked unless lockPassword is false, as in cloud-init", () => {
+  const locks = [undefined, true, false].map((lockPassword) => {
+    const user: BootstrapUser = { name: 'a', sshAuthorizedKeys: [], ...(lockPassword === undefined ? {} : { lockPassword }) };
+    return renderUsers([user], ['$6$salt$hash'], { login }).includes('a password !$6$salt$hash');
   });
-
-  test.each([[[everything]], [[hostile]], [[everything, hostile]], [[]]])(
-    'the script that creates users has valid syntax for ordinary names, shell characters and no users (case %#)',
-    (users) => {
-      const script = renderUsers(
-        users,
-        users.map(() => "it's $HOME"),
-      );
-      expect(() => execFileSync('sh', ['-n'], { input: script, stdio: 'pipe' })).not.toThrow();
-    },
-  );
-
-  test('the sudo rule of a user with a dot in the name goes into a file without one, which sudo reads', () => {
-    expect(renderUsers([{ name: 'ann.lee', sudo: 'ALL=(ALL) ALL', sshAuthorizedKeys: [] }], [])).toContain(
-      '> /etc/sudoers.d/slipway-ann+lee\n',
-    );
-  });
-
-  test('when users are created, the shell expands nothing from the manifest, and no password hash is a command argument', () => {
-    const user: BootstrapUser = {
-      name: "o'brien",
-      shell: '/bin/$(false)',
-      groups: '`id`',
-      gecos: '$(id)',
-      homeDir: '/srv/`id`',
-      sshAuthorizedKeys: [],
-    };
-    const told = play([user], ['$6$salt$ha sh']).split('\n');
-    expect(told).toEqual([
-      'groupadd [`id`]',
-      "useradd [--create-home] [--shell] [/bin/$(false)] [--groups] [`id`] [--comment] [$(id)] [--home-dir] [/srv/`id`] [o'brien]",
-      "chpasswd --encrypted: o'brien:$6$salt$ha sh",
-      "usermod [--lock] [o'brien]",
-      '',
-    ]);
-  });
-
-  test("a user's password is locked unless lockPassword is false, as in cloud-init", () => {
-    const locks = [undefined, true, false].map((lockPassword) => {
-      const user: BootstrapUser = { name: 'a', sshAuthorizedKeys: [], ...(lockPassword === undefined ? {} : { lockPassword }) };
-      return renderUsers([user], ['$6$salt$hash']).includes("usermod --lock 'a'");
-    });
-    expect(locks).toEqual([true, true, false]);
-  });
+  expect(locks).toEqual([true, true, false]);
 });
