@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { LabelSelector } from '../../api/label-selector.ts';
-import { bindingSchema, RBAC_VERSION, type Binding } from '../../domain/access/binding.ts';
+import { bindingSchema, RBAC_VERSION, type Binding } from '../../api/binding.ts';
 import { decideWithdrawal, findEnded, type GrantHistory, type Grants } from '../../domain/access/grants.ts';
 import type { IssuedKubeconfig, KubeconfigRecord } from '../../domain/access/issued-kubeconfig.ts';
 import { decideBindings, isBindingOf, KUBECONFIG_LABEL, RECORD_ANNOTATION, type Role } from '../../domain/access/kubeconfig-bindings.ts';

@@ -10,7 +10,7 @@ import type { Machine } from '../../domain/state/machine.ts';
 import type { Observed } from '../../domain/state/observation.ts';
 import { ClusterCache } from '../runtime/cluster-cache.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
-import { syncKubeconfigs, type KubeconfigSyncDeps } from '../kubernetes/sync-kubeconfigs.ts';
+import { syncAccess, type KubeconfigSyncDeps } from '../kubernetes/sync-access.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { ObservedMachine } from '../seams/machines.ts';
 import type { Provider } from '../seams/provider.ts';
@@ -84,7 +84,7 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
 /**
  * Returns a function that checks a cluster's load balancer, kubeadm configuration, network add-on and ClusterResourceSet objects for drift.
  * It checks at intervals, or on every call while there is drift or a load balancer backend is down or unknown. It also approves kubelets'
- * CSRs if kubeletServingCertificates is enabled, and keeps the bindings of kubeconfigs up to date.
+ * CSRs if kubeletServingCertificates is enabled, and ends access that was revoked or has left the manifest.
  */
 export function createDriftLook(
   deps: KubeconfigSyncDeps & {
@@ -142,7 +142,7 @@ export function createDriftLook(
           )
         : undefined,
       observe((signal) => hideClusterInfo(request, signal)),
-      observe((signal) => syncKubeconfigs(deps, { access: apiAccess(request) }, signal)),
+      observe((signal) => syncAccess(deps, { access: apiAccess(request) }, signal)),
     ]);
     const need = hosts.known ? hosts.value : undefined;
     const seen = [

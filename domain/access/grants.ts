@@ -1,7 +1,7 @@
 import { bringsNetwork, type DeliveredObject } from '../../api/delivered-objects.ts';
 import { tenantGroup } from '../../api/tenant.ts';
 import { workloadsOf } from '../addons/workloads.ts';
-import { bindingSchema, placeOf, type Binding, type Subject } from './binding.ts';
+import { bindingSchema, placeOf, type Binding, type Subject } from '../../api/binding.ts';
 
 /** Decides which rights end when bindings or their subjects leave the ClusterResourceSets of a manifest. */
 

@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import { tenantGroup } from '../../api/tenant.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { subjectName } from '../state/client-identity.ts';
-import { placeOf, RBAC_GROUP as apiGroup, RBAC_VERSION, type Binding } from './binding.ts';
+import { placeOf, RBAC_GROUP as apiGroup, RBAC_VERSION, type Binding } from '../../api/binding.ts';
 import { isRevocable, type IssuedKubeconfig, type KubeconfigRecord } from './issued-kubeconfig.ts';
 
 /** Label of all bindings that Slipway makes for kubeconfigs. Its value is the kubeconfig's ID. */

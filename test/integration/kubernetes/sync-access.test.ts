@@ -6,7 +6,7 @@ import { syncAccess, type KubeconfigSyncDeps } from '../../../activities/kuberne
 import { createIssuedKubeconfigs } from '../../../activities/store/issued-kubeconfigs.ts';
 import { selects } from '../../../api/label-selector.ts';
 import type { IssuedKubeconfig } from '../../../domain/access/issued-kubeconfig.ts';
-import type { Binding } from '../../../domain/access/binding.ts';
+import type { Binding } from '../../../api/binding.ts';
 import { openTestStore } from '../store/open-store.ts';
 
 const uid = 'uid-1';
@@ -51,7 +51,8 @@ async function connect(cluster: Map<string, Binding>, sharedBackups?: string) {
       new AbortController().signal,
     );
     return [...cluster.values()]
-      .flatMap(({ subjects = [], roleRef }) => subjects.map(({ name }) => `${name.replace('slipway:kubeconfig:', '')} ${roleRef.name}`))
+      .filter(({ kind }) => kind.endsWith('Binding'))
+      .flatMap(({ subjects, roleRef }) => subjects.map(({ name }) => `${name.replace('slipway:kubeconfig:', '')} ${roleRef.name}`))
       .filter((line) => !/^slipway:tenant|basic-user/.test(line));
   };
   return { store, kubeconfigs, workload, backups, destination, backUpRevocation, sync };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { DeliveredObject } from '../../../api/delivered-objects.ts';
-import { bindingSchema } from '../../../domain/access/binding.ts';
+import { bindingSchema } from '../../../api/binding.ts';
 import { decideWithdrawal, describeEnded, findEnded, readGrants, withoutGrants } from '../../../domain/access/grants.ts';
 import { findRevocation, type IssuedKubeconfig } from '../../../domain/access/issued-kubeconfig.ts';
 

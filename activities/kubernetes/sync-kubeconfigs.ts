@@ -1,1 +1,0 @@
-export { syncAccess as syncKubeconfigs, type KubeconfigSyncDeps } from './sync-access.ts';
