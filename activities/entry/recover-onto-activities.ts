@@ -9,9 +9,12 @@ import { atVersions } from '../../domain/recovery/restorable.ts';
 import type { ClusterPlacement } from '../../domain/state/identity.ts';
 import { pendingRecovery, type RecoveryKeys } from '../../domain/state/recovery.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
+import type { NewestKeys } from '../../domain/recovery/newest-keys.ts';
 import { renameCluster } from '../../domain/recovery/rename-cluster.ts';
 import { type ReadBackup, specificationToRestore } from '../backup/read-backup.ts';
 import type { Inventory } from '../hosts/inventory.ts';
+import { findNewestKeys } from '../keys/newest-keys.ts';
+import { bundlePki } from '../pki/key-ring.ts';
 import { findAnnounced, withEndpoint } from '../recovery/new-endpoint.ts';
 import { checkedBackup, readWholeBackup, type BackupCheck } from './recovery-request-activities.ts';
 import { checkImages } from './request-activities.ts';
@@ -50,6 +53,7 @@ export type NewSeedRequest = {
 
 type SeededCluster = {
   readonly desired: DesiredCluster;
+  readonly newestKeys: NewestKeys;
   readonly placement: ClusterPlacement;
   /** The backup and patch schedules that users had set with the CLI for the backed-up cluster. The new cluster keeps them. */
   readonly backupSchedule?: CommandedSchedule;
@@ -89,12 +93,13 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
       await checkImages(provider, atVersions(desired, kubernetesVersion));
       const taken = await whyTaken(name);
       const { lackingHosts, poolWithEndpoint } = await checkInventory(deps.inventory, read, loadBalancerHosts);
+      const found = await findNewestKeys(deps, { cluster: source, id: read.manifest.id, purpose: 'new cluster' }, cancellationSignal());
       return {
-        backup: checkedBackup(read),
+        backup: { ...checkedBackup(read), keys: found.keys },
         source: {
           endpoint,
           hostAddress: describeAddress(apiAddress(allocation)),
-          caCertificate: read.secrets.pki.ca.certificatePem,
+          caCertificate: bundlePki(found.ring).ca.certificatePem + read.secrets.pki.ca.certificatePem,
           standing: await fateOf(source),
           ...defined({ announced: findAnnounced({ desired, interned: read.secrets.interned }), poolWithEndpoint }),
         },
@@ -104,7 +109,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
     },
 
     /**
-     * Copies the manifest's secrets from a backup to a new cluster. Copies the certificate authorities only if `keys` is 'kept', and never
+     * Copies the manifest's secrets from a backup to a new cluster. Copies the newest certificate authorities only if `keys` is 'kept', and never
      * copies SSH keys. Adds the pools that the store lacks, without their orders and hosts, which stay the other cluster's.
      * @throws the errors of openBackup, RecordConflictError if the name has been taken meanwhile
      */
@@ -116,24 +121,26 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
       await clearAbandonedSeeds(deps);
       reportProgress({ phase: "storing the backup's contents" });
       await deps.seeds.begin({ uid, name, attempt: currentWorkflow() });
-      const { pki, delivered, secretsKeys = {} } = read.secrets;
+      const { delivered } = read.secrets;
+      const found = await findNewestKeys(deps, { cluster: of, id, purpose: 'new cluster' }, cancellationSignal());
+      const { ssh: _ssh, ...pki } = (await found.settle()).settled;
       const { desired: moved, interned } = withEndpoint(
         { desired: specificationToRestore(read), interned: read.secrets.interned },
         request.endpoint,
       );
-      // The new cluster needs the old encryption keys to read the snapshot's Secrets, but derives later keys from its own random seed.
-      const usedKeys = withoutSeeds(secretsKeys);
+      // A clone gets only the keys of the snapshot's Secrets, and makes any later one itself.
+      const secretsKeys = withoutSeeds({ ...(keys === 'kept' && found.secretsKeys), ...read.secrets.secretsKeys });
       // If the new cluster gets its own keys, drops the certificate authorities that the backed-up cluster's manifest provides.
       const { pki: provided, ...rest } = moved;
       const before: DesiredCluster = keys === 'own' || provided === undefined ? rest : { ...rest, pki: provided };
       const wanted = new Set(collectSecrets(before).flatMap(({ value }) => ('ref' in value ? [value.ref] : [])));
       const texts = { interned: pick(interned, wanted), delivered: pick(delivered, wanted) };
-      const references = await secrets.restore(uid, { ...texts, ...(keys === 'kept' ? { pki, secretsKeys } : { secretsKeys: usedKeys }) });
+      const references = await secrets.restore(uid, { ...texts, secretsKeys, ...(keys === 'kept' && { pki }) });
       const desired = renameCluster(replaceReferences(before, references, `backup ${id} of cluster ${of.name}`), name);
       for (const { pool } of read.secrets.pools ?? []) await deps.inventory.pools.add(pool);
       await bequeathVolumeFiles(deps.inventory, of.uid, uid);
       const { backupSchedule, patchSchedule } = read.manifest.sayings ?? {};
-      return { desired, placement: { installation, uid, host }, ...defined({ backupSchedule, patchSchedule }) };
+      return { desired, newestKeys: found.keys, placement: { installation, uid, host }, ...defined({ backupSchedule, patchSchedule }) };
     },
 
     async concludeSeed(seed: { readonly name: string; readonly uid: string; readonly used: boolean }): Promise<void> {

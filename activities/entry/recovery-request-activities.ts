@@ -2,13 +2,14 @@ import { defined } from '../../api/defined.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { countsAsNewest, findNewest } from '../../domain/backup/newest-backup.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
+import type { NewestKeys } from '../../domain/recovery/newest-keys.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import { mayHaveJoined } from '../../domain/state/machine.ts';
 import { backupIdOf } from '../backup/backup-catalog.ts';
 import { unsealKeys } from '../backup/backup-key.ts';
 import { BackupKeyError, BackupNotFoundError, OnlyFormerBackupError } from '../backup/errors.ts';
 import { readBackup, type ReadBackup, specificationToRestore } from '../backup/read-backup.ts';
-import { findNewestKeys, type KeyDeps } from '../keys/newest-keys.ts';
+import { findNewestKeys, type KeyDeps, type KeyRequest, storeSettledKeys } from '../keys/newest-keys.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { type EndedAccessDeps, withoutEndedAccess } from '../recovery/without-ended-access.ts';
 import type { Services } from '../services/services.ts';
@@ -99,6 +100,13 @@ export function createRecoveryRequestActivities(deps: BackupCheckDeps & EndedAcc
       // Finds skipped or unreadable backups that are newer than the chosen one. Backup IDs begin with their time, so they compare by age.
       const passedOver = [...skipped, ...unreadable.map(({ key }) => backupIdOf(key))].filter((id) => isBackupId(id) && id > checked.id);
       return { ...checked, ...(passedOver.length === 0 ? {} : { passedOver }) };
+    },
+
+    /** Gives the store the keys with which a cluster is recovered in place. Keys that were rotated out are dropped or replaced. */
+    async settleKeys(request: Omit<KeyRequest, 'purpose'>): Promise<NewestKeys> {
+      const found = await findNewestKeys(deps, { ...request, purpose: 'in place' }, cancellationSignal());
+      await storeSettledKeys(deps, request.cluster.uid, found);
+      return found.keys;
     },
   };
 }

@@ -1,5 +1,6 @@
 import { proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
+import type { createRecoveryRequestActivities } from '../../activities/entry/recovery-request-activities.ts';
 import type { createSeedActivities } from '../../activities/entry/seed-activities.ts';
 import { backupSourceOf } from '../../domain/steps/backup-source.ts';
 import { refuseLosses } from '../../domain/commands/recover.ts';
@@ -17,7 +18,8 @@ import { refusal } from '../contracts/refusal.ts';
 import { startCluster } from './start-cluster.ts';
 import { surveyRecovery } from './survey-recovery.ts';
 
-const { seedCluster } = proxyActivities<ReturnType<typeof createSeedActivities>>(transfer);
+type Activities = ReturnType<typeof createSeedActivities> & ReturnType<typeof createRecoveryRequestActivities>;
+const { seedCluster, settleKeys } = proxyActivities<Activities>(transfer);
 
 /**
  * Recovers a cluster that Temporal, and possibly the store, does not know. Writes the content of the backup to the
@@ -45,13 +47,16 @@ export async function recoverLostCluster(input: RecoverLostInput): Promise<Recov
   const present = input.skipBackup ? {} : await backupForRecovery(ofPresent, backupSourceOf(found));
   const overwrite = decideOverwrite(present, survey);
   if (overwrite.action === 'refuse') throw refusal('Conflict', overwrite.reasons);
+  const keys = await settleKeys({ cluster: { name, uid }, id: backup.id, ...defined({ hasOtherKeys: survey.hasOtherKeys }) });
   const changeRequest = {
     actor,
-    changes: [...input.changes, ...lostData.map((each) => `lost by agreement: ${each}`), ...decision.reasons],
+    changes: [
+      ...new Set([...input.changes, ...keys.reasons, ...lostData.map((each) => `lost by agreement: ${each}`), ...decision.reasons]),
+    ],
     now,
     ...defined({ reason }),
   };
-  const state = acceptRecovery(found, restorable, decision, changeRequest);
+  const state = acceptRecovery(found, { ...restorable, keys }, decision, changeRequest);
   await startCluster({ state, how: 'recovered from a backup', from: `backup ${backup.id}`, actor });
   return { operationId: currentOperation(state)?.id ?? '', present };
 }

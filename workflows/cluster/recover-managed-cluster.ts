@@ -22,7 +22,7 @@ import { surveyRecovery } from './survey-recovery.ts';
 
 type Commands = ReturnType<typeof createCommandActivities>;
 const { lookUpCluster } = proxyActivities<ReturnType<typeof createPlanActivities>>(persistent);
-const { checkBackup } = proxyActivities<ReturnType<typeof createRecoveryRequestActivities>>(transferOnce);
+const { checkBackup, settleKeys } = proxyActivities<ReturnType<typeof createRecoveryRequestActivities>>(transferOnce);
 const sending = { ...quick, summary: 'send the recovery' };
 
 /**
@@ -42,10 +42,11 @@ export async function recoverManagedCluster(input: RecoverManagedInput): Promise
   if (action === 'refuse') throw refusal('Conflict', reasons);
   // Reads the volumes again, because the question and the backup can take minutes.
   const { data } = answers ? await surveyRecovery({ ...state, backup, members: 0 }) : {};
+  const keys = backup.keys && (await settleKeys({ cluster, id: backup.id }));
   const { operationId } = await proxyActivities<Commands>(sending).sendCommand({
     cluster: cluster.name,
     command: 'recover',
-    request: { ...request, backup, survey: { ...request.survey, ...defined({ data }) } },
+    request: { ...request, backup: { ...backup, ...defined({ keys }) }, survey: { ...request.survey, ...defined({ data }) } },
   });
   return { operationId, ...(!hasTried && { present }) };
 }

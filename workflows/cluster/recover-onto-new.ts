@@ -61,7 +61,7 @@ async function seedState(
   const { backup, source } = checked;
   const { etcdRevision: _revision, bytes: _bytes, cluster, ...restorable } = backup;
   const keys = keysFor({ allowClone });
-  const { desired, placement, backupSchedule, patchSchedule } = await seedNewCluster({
+  const { desired, newestKeys, placement, backupSchedule, patchSchedule } = await seedNewCluster({
     name,
     uid,
     of: cluster,
@@ -71,7 +71,7 @@ async function seedState(
   });
   return recoveredCluster({
     placement: { ...placement, host: checked.host },
-    restorable: { ...restorable, desired },
+    restorable: { ...restorable, desired, keys: newestKeys },
     ...defined({ backupSchedule, patchSchedule }),
     from: { cluster, endpoint: source.endpoint, keys },
     changeRequest: { actor, changes, now: Date.now(), ...defined({ reason }) },

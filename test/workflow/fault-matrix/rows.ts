@@ -127,6 +127,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
 
   checkBackup: recovering,
   seedCluster: recovering,
+  settleKeys: recovering,
   seedRunningCluster: { not: 'it needs a second installation: test/full/hosts/adopt-from-backup.test.ts kills its worker' },
   checkSource: asked,
   isSourceServing: asked,
