@@ -188,12 +188,14 @@ export function createKubeconfigActivities(
         for (const { issued, revoked: before } of await listValid(uid)) {
           const revoked = findRevocation(issued, [removal], []);
           if (revoked !== undefined) await revoke(uid, { issued, revoked }).then(() => ids.push(issued.id));
-          else if (!before && (issued.fetchedBy === undefined || isFetchedBy(issued, removal.user)) && issued.issuedAt <= removal.at)
+          else if (!before && (issued.fetchedBy === undefined || isFetchedBy(issued, removal.user)) && issued.issuedAt <= removal.at) {
             left.push(issued);
+          }
         }
         const { identity, allocation, deletedAt } = (await deps.records.load(uid).catch(ifDamaged(undefined))) ?? {};
-        if (identity && allocation && deletedAt === undefined)
+        if (identity && allocation && deletedAt === undefined) {
           all.push({ cluster: { identity, allocation }, ids, left: left.map(({ id }) => id) });
+        }
       }
       return all.filter(({ ids, left }) => ids.length + left.length > 0);
     },

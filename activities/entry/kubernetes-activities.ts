@@ -130,8 +130,9 @@ export function createKubernetesActivities(deps: Services) {
         const all = readObjects(await reveal(resource.content)) ?? [];
         const objects =
           request.withoutTenants === true && all.some(isOfTenant) ? all.filter(({ kind }) => !kind.endsWith('RoleBinding')) : all;
-        if (objects.length < all.length)
+        if (objects.length < all.length) {
           warnings.push(`ClusterResourceSet ${name}: its bindings wait until all Machines have the new safeguards`);
+        }
         const changed = objects.filter((object) => earlier.some((hashes) => !hashes.has(canonicalHash(object))));
         const warned = await workload.deliver(apiAccess(request), { objects, strategy, changed }, cancellationSignal());
         warnings.push(...warned.map((warning) => `ClusterResourceSet ${name}: ${describeWarning(warning, resource.kind)}`));

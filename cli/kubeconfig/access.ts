@@ -57,8 +57,9 @@ export async function revokeAccess(name: string, id: string): Promise<void> {
   }
   writeStory(`kubeconfig ${id} of cluster ${name} is revoked`);
   const others = [issued.user, ...issued.groups].filter((subject) => subject !== subjectName(id));
-  if (others.length > 0 && issued.impersonates !== true)
+  if (others.length > 0 && issued.impersonates !== true) {
     writeStory(`It keeps the rights that your own bindings give to ${others.join(', ')}.`);
+  }
 }
 
 /** @throws PartialError if a kubeconfig may still work. The worker completes the revocations by itself. */

@@ -60,8 +60,9 @@ export async function writeKubeconfig(names: readonly string[], flags: Kubeconfi
       for (const file of merge === true ? findMergedFiles(files, entryName(name)) : [filename]) await keepOutOfGit(file);
     }
     const lacking = holder.tenant === undefined ? [] : lackingIsolation(state.desired);
-    if (lacking.length > 0)
+    if (lacking.length > 0) {
       writeStory(`Warning: tenants of cluster ${name} lack ${lacking.join(' and ')} until you apply its manifest again`);
+    }
     const asked = flags.oidc === true ? fetchOidcKubeconfig(session, state) : issueKubeconfig(session, state, holder);
     const [kubeconfig] = await Promise.all([asked, tellWayToApi(session, state)]);
     return kubeconfig;

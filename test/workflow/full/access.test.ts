@@ -135,13 +135,14 @@ test('a tenant gets its rights only when every Machine has the safeguards that i
   expect(await admins(world, state)).toEqual([red]);
 });
 
+const expectClosed = async (world: SimulatedWorld, name: string, operationId: string, valid: readonly string[]) => {
+  const state = await untilEnded(name, operationId);
+  expect(operationOf(state).phase).toBe('Succeeded');
+  expect([await admins(world, state), await granted(world, state), state.desired.oidc]).toEqual([[], valid, undefined]);
+};
+
 test('no recovery from an older backup lets a tenant, a login or a kubeconfig back in, even without the store', async () => {
   const oidc = { ...OIDC_DEFAULTS, issuerURL: 'https://login.example.com', clientID: 'a' };
-  const expectClosed = async (world: SimulatedWorld, name: string, operationId: string, valid: readonly string[]) => {
-    const state = await untilEnded(name, operationId);
-    expect(operationOf(state).phase).toBe('Succeeded');
-    expect([await admins(world, state), await granted(world, state), state.desired.oidc]).toEqual([[], valid, undefined]);
-  };
   const before = await createSimulatedWorld(env());
   const bare = simulatedDesired('back', 1, 0);
   const { id, keys, stays } = await before.withWorkers(async () => {
@@ -174,18 +175,20 @@ test('no recovery from an older backup lets a tenant, a login or a kubeconfig ba
   });
 });
 
+/** Returns the clusters that have not confirmed it. */
+const removeAnna = async () =>
+  (await ask('revokeKubeconfigsOf', { user: 'anna', at: Date.now(), actor: 'owner' })).flatMap(({ cluster, pending }) =>
+    pending === undefined ? [] : cluster,
+  );
+
 test("a user's kubeconfigs are revoked in all clusters, also in one whose API is away", async () => {
   await using world = await startSimulation();
   const [up, down] = await Promise.all([world.create(simulatedDesired('up', 1, 0)), world.create(simulatedDesired('down', 1, 0))]);
   const [other] = [await issue(up, { actor: 'bob@a' }), await issue(up, { actor: 'anna@a' }), await issue(down, { actor: 'anna@b' })];
   await world.fail(down.identity.uid, 'listObjects', 'no answer');
-  const remove = async () =>
-    (await ask('revokeKubeconfigsOf', { user: 'anna', at: Date.now(), actor: 'owner' })).flatMap(({ cluster, pending }) =>
-      pending === undefined ? [] : cluster,
-    );
-  expect([await remove(), await granted(world, up)]).toEqual([['down'], [other.id]]);
+  expect([await removeAnna(), await granted(world, up)]).toEqual([['down'], [other.id]]);
   await world.heal(down.identity.uid);
-  expect([await remove(), await granted(world, down)]).toEqual([[], []]);
+  expect([await removeAnna(), await granted(world, down)]).toEqual([[], []]);
   await expect.poll(() => Promise.all(['up', 'down'].map(countBackups))).toEqual([1, 1]);
 });
 
