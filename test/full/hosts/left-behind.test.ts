@@ -71,7 +71,7 @@ test("a deleted cluster's users lose access, and its volumes' files keep the hos
 
   await succeed(['host', 'remove', host]);
   await succeed(lab.importHosts);
-  expect(await run(['get', 'hosts'])).toMatchObject({
+  expect(await run(['host', 'list'])).toMatchObject({
     stdout: expect.stringContaining('has data'),
     stderr: expect.stringContaining(advice),
   });
