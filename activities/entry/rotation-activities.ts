@@ -141,8 +141,9 @@ export function createRotationActivities(services: Services) {
         /(?<=certificate-authority-data: ).*/,
         Buffer.from(ca.certificatePem).toString('base64'),
       );
-      if (kubeconfig !== info['kubeconfig'])
+      if (kubeconfig !== info['kubeconfig']) {
         await workload.apply(access, [{ ...configMap, metadata: clusterInfo, data: { kubeconfig } }], signal);
+      }
       const trusted = new Set(certificatesIn(ca.certificatePem + frontProxyCa.certificatePem));
       if (certificatesIn(Object.values(ofServers).join('')).every((pem) => trusted.has(pem))) return;
       await workload.deleteObject(access, { ...configMap, metadata: serversOwn }, signal);

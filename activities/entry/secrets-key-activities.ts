@@ -44,11 +44,12 @@ export function createSecretsKeyActivities({ bootstrapper, workload, secrets, re
         }),
       );
       const others = Object.entries(keys).filter(([name]) => name !== String(key));
-      if (use === 'write' && others.length > 0)
+      if (use === 'write' && others.length > 0) {
         await retired.add(
           cluster.uid,
           others.map(([, text]) => fingerprint(text)),
         );
+      }
     },
 
     async rewriteSecrets(scope: ClusterScope): Promise<void> {

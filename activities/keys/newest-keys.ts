@@ -109,8 +109,9 @@ async function readHolder(
     };
     return [{ ...toHolder(held), backup: backup.id }];
   } catch (error) {
-    if ([BackupDamagedError, BackupTruncatedError, BackupVersionError, BackupNotFoundError].some((type) => error instanceof type))
+    if ([BackupDamagedError, BackupTruncatedError, BackupVersionError, BackupNotFoundError].some((type) => error instanceof type)) {
       return [];
+    }
     throw error;
   }
 }

@@ -41,8 +41,11 @@ function keepOnly(ring: KeyRing, settled: ClusterKeys, now: number): KeyRing {
 
 /** Returns the fingerprints of the keys that `before` trusts and `after` does not. */
 export function findDropped(before: KeyRing, after: KeyRing): readonly string[] {
-  const trusted = (ring: KeyRing) => new Set(trustedKeys(ring).flatMap((keys) => KEY_NAMES.map((name) => fingerprintOf(keys[name]))));
-  return [...trusted(before).difference(trusted(after))];
+  return [...trustedFingerprints(before).difference(trustedFingerprints(after))];
+}
+
+function trustedFingerprints(ring: KeyRing): ReadonlySet<string> {
+  return new Set(trustedKeys(ring).flatMap((keys) => KEY_NAMES.map((name) => fingerprintOf(keys[name]))));
 }
 
 async function createNext(

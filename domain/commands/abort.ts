@@ -16,7 +16,7 @@ import { withOperation } from '../state/update-state.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { accept, operationFor, refuse, type Decision, type Refusal } from './command.ts';
 import { continueOperation, withDecision } from './continue-operation.ts';
-import { goBack } from './go-back.ts';
+import { goBack } from '../recovery/go-back.ts';
 import { isFieldOf } from './merge-apply.ts';
 import { isFirewallRefused, keepFirewall } from '../rollout/firewall-change.ts';
 import { checkRotations } from '../rollout/rotate-keys.ts';

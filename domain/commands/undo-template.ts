@@ -1,7 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { keepSchedule } from '../backup/wanted-schedule.ts';
 import type { Owner } from '../state/owner.ts';
-import { goBack } from './go-back.ts';
+import { goBack } from '../recovery/go-back.ts';
 
 /** Fields that are not part of an owner's template. An undo leaves them as they are. */
 const ofBoth = ['replicas', 'metadata', 'machineNaming', 'rollout', 'safeguards'] as const;

@@ -5,7 +5,7 @@ import type { FieldOverride } from '../state/cluster-state.ts';
 import { type Machine, joinedControlPlanes } from '../state/machine.ts';
 import type { Recovery } from '../state/recovery.ts';
 import { keepSchedule } from '../backup/wanted-schedule.ts';
-import { goBack } from '../commands/go-back.ts';
+import { goBack } from './go-back.ts';
 import { keepKeys } from '../rollout/keep-keys.ts';
 import type { NewestKeys } from './newest-keys.ts';
 import { isOlder } from '../version/oldest-version.ts';

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { type RotateKeys, seedOf } from '../../../../api/rotate-keys.ts';
-import { goBack } from '../../../../domain/commands/go-back.ts';
+import { goBack } from '../../../../domain/recovery/go-back.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.ts';
 import { undo } from '../../../../domain/commands/undo.ts';
@@ -36,9 +36,9 @@ test.for([manifest(2), manifest(1, { secrets: 1 }), manifest(1, { all: 1 })])(
   },
 );
 
-test('each key for Secrets has a seed of its own, whatever is applied or taken back', () => {
+test('each key for Secrets has a seed of its own, whatever is applied or taken back', async () => {
   const move = fc.record({ number: fc.nat(3), secrets: fc.nat(2), backTo: fc.option(fc.nat()) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(move, { maxLength: 20 }), (moves) => {
       const history = [first];
       for (const { number, secrets, backTo } of moves) {

@@ -15,6 +15,7 @@ import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 const apply = (state: ClusterState, rotateKeys: RotateKeys) => applying(state, { ...state.desired, rotateKeys }, {}, later);
 const waiting = (state: ClusterState) => recordHoldUps(state, planSteps(state, factsOf(state)), later);
 const approved = (state: ClusterState) => accepted(approve(waiting(state), { gate: 'old-keys', reason: 'all know', actor }, later));
+const returning = (state: ClusterState) => breakfix(state, { machine: 'aside', how: 'return', actor }, later).action;
 const begun = accepted(apply(onHosts({ controlPlanes: 3 }), { ca: 1 }));
 
 /** Lets phases succeed until none starts, or `until` does. */
@@ -46,7 +47,6 @@ test('a second rotation that is asked for at the gate of the first waits at its 
 test('a Machine that was in breakfix when the old authority was distrusted cannot return', () => {
   const gated = run(begun).state;
   const tickets = gated.machines.slice(-1).map((machine) => ({ machine: { ...machine, name: 'aside' }, since: 0, actor, reason: 'hung' }));
-  const returning = (state: ClusterState) => breakfix(state, { machine: 'aside', how: 'return', actor }, later).action;
   const aside = { ...gated, breakfix: tickets };
   expect([returning(aside), returning(run(approved(aside)).state)]).toEqual(['accept', 'refuse']);
 });
