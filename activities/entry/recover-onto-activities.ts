@@ -27,6 +27,7 @@ import type { CommandedSchedule, PatchSchedule } from '../../domain/state/schedu
 import { ignoreAway, withRoutes } from '../runtime/placement.ts';
 import { withoutSeeds } from '../store/cluster-secrets.ts';
 import { bequeathVolumeFiles } from '../hosts/volume-files.ts';
+import { podTrafficOf } from '../../domain/hosts/pod-encryption.ts';
 
 export type SourceRequest = Omit<BackupCheck, 'cluster' | 'uid'> & {
   /** Name of the new cluster. */
@@ -160,7 +161,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
 /** Checks what a new cluster on hosts needs of the inventory. A pool of the store wins over the backup's, as in `seedNewCluster`. */
 async function checkInventory(
   inventory: Inventory,
-  { manifest: { desired, cluster }, secrets }: ReadBackup,
+  { manifest: { desired, cluster, allocation }, secrets }: ReadBackup,
   loadBalancerHosts = desired.endpoint?.loadBalancer?.hosts ?? [],
 ) {
   if (desired.controlPlane.infrastructure.ssh === undefined) return {};
@@ -176,6 +177,7 @@ async function checkInventory(
       pools: pools.map(({ name }) => name),
       entries: await inventory.list(),
       clusterUid: cluster.uid,
+      podTraffic: podTrafficOf({ desired, allocation }),
     }),
     poolWithEndpoint: fixed === undefined ? undefined : pool?.name,
   };

@@ -21,6 +21,7 @@ import { checkTunnel } from './tunnel.ts';
 import { removeLoginScript } from '../../domain/hosts/own-login.ts';
 import { runsSlipway } from './own-host.ts';
 import { lookForVolumeFiles } from './volume-files.ts';
+import { judgeNewAddress } from '../../domain/hosts/pod-encryption.ts';
 
 const keyTimeoutMs = 10_000;
 /** Timeout for giving a host's kubelet a new address. That restarts the kubelet, which can be slow to stop. */
@@ -104,6 +105,8 @@ export async function addHost({
       return { failure: explainMissingAddress(host.nodeAddress, otherAddresses) };
     }
     if (known?.claim !== undefined && nodeAddress !== undefined && (isMoved || nodeAddress !== known.host.facts?.nodeAddress)) {
+      const failure = judgeNewAddress(host, nodeAddress, await inventory.findPodTraffic(known.claim.cluster));
+      if (failure !== undefined) return { failure };
       await createRunOnHost(runner)(host, "setting the kubelet's address", moveNodeScript(nodeAddress), {
         signal,
         timeoutMs: moveTimeoutMs,

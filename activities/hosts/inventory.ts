@@ -20,6 +20,7 @@ import { HostInUseError, HostNotClaimedError, HostNotFoundError } from './errors
 import { createStoredProbes, type StoredProbes } from './stored-probes.ts';
 import { createPools, type Pools } from './pools.ts';
 import { createSshKey, type SshKey } from '../pki/ssh-keys.ts';
+import { podTrafficOf, type PodTraffic } from '../../domain/hosts/pod-encryption.ts';
 
 /** The user of a host: a cluster's Machine, or the cluster's load balancer if `machine` is undefined. Only it can release the host. */
 export type Claimant = { readonly cluster: ClusterIdentity; readonly machine?: string };
@@ -44,6 +45,8 @@ export type Inventory = {
   listOf(cluster: Pick<ClusterIdentity, 'uid'>): Promise<readonly HostEntry[]>;
   /** @throws HostNotFoundError */
   find(name: string): Promise<HostEntry>;
+  /** Returns how a stored cluster protects the Pod traffic between its hosts. */
+  findPodTraffic(cluster: Pick<ClusterIdentity, 'uid'>): Promise<PodTraffic | undefined>;
   /** Returns the host that an SSH target leads to. Prefers the address to the host key alone, because a clone has the same key. */
   findAt(target: Pick<SshTarget, 'host' | 'port' | 'hostKey'>): Promise<Host | undefined>;
   /**
@@ -150,6 +153,10 @@ export function createInventory({
     return lacksHost || (host !== undefined && JSON.stringify(allocation).includes(JSON.stringify(host.address)));
   };
   return {
+    async findPodTraffic({ uid }) {
+      const record = await createClusterRecords(store).load(uid);
+      return record && podTrafficOf(record);
+    },
     pools: createPools({ store, box, now, onSaved: onPoolSaved }),
     probes: createStoredProbes({ store, box }),
     jumpHosts,

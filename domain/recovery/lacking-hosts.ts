@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import { chooseHosts, describeLack, whyUnavailable } from '../hosts/choose-hosts.ts';
 import type { HostEntry } from '../hosts/host.ts';
 import type { Machine } from '../state/machine.ts';
+import type { PodTraffic } from '../hosts/pod-encryption.ts';
 
 /** Returns messages about the hosts that the inventory lacks for a new cluster's Machines and load balancer; empty if it lacks none. */
 export function findLackingHosts(request: {
@@ -12,8 +13,9 @@ export function findLackingHosts(request: {
   readonly entries: readonly HostEntry[];
   /** UID of the cluster that the new one replaces. */
   readonly clusterUid?: string;
+  readonly podTraffic?: PodTraffic | undefined;
 }): readonly string[] {
-  const { machines, loadBalancerHosts, pools, entries, clusterUid } = request;
+  const { machines, loadBalancerHosts, pools, entries, clusterUid, podTraffic } = request;
   const unusable = loadBalancerHosts.flatMap((name) => {
     const entry = entries.find(({ host }) => host.name === name);
     const why = entry === undefined ? 'not in the inventory' : whyUnavailable(entry, clusterUid);
@@ -22,7 +24,7 @@ export function findLackingHosts(request: {
   const requests = machines.flatMap(({ name, role, failureDomain, infrastructure: { ssh } }) =>
     ssh === undefined || pools.includes(ssh.pool ?? '')
       ? []
-      : [{ machine: name, role, requirements: ssh, ...defined({ failureDomain, clusterUid }) }],
+      : [{ machine: name, role, requirements: ssh, ...defined({ failureDomain, clusterUid, podTraffic }) }],
   );
   const others = entries.filter(({ host }) => !loadBalancerHosts.includes(host.name));
   const { without } = chooseHosts(requests, others);

@@ -8,6 +8,10 @@ import { stateOfHost } from '../../../domain/hosts/host-state.ts';
 import { lendHost, type LentHost } from '../hosts/support/lent-host.ts';
 import { openInventory, type OpenInventory } from '../hosts/support/open-inventory.ts';
 import { createKeyPair } from '../ssh/in-process-server.ts';
+import { openFileStore } from '../../../activities/store/file-store.ts';
+import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
+import { sampleRecord } from '../store/sample-records.ts';
+import { allocation } from '../../unit/domain/support/clusters.ts';
 
 const cluster = { installation: 'i', name: 'demo', uid: 'uid-demo' };
 
@@ -173,6 +177,20 @@ describe("a worker's host whose address has changed", () => {
     };
     const { signal } = new AbortController();
     expect(await runner.run(target, 'true', { signal, timeoutMs: 10_000 })).toMatchObject({ exitCode: 0 });
+  });
+
+  test('a Node of a cluster on private addresses moves to a public one only if its owner trusts that network', async () => {
+    const [open, host] = [await openInventory(), await lendHost()];
+    const store = await openFileStore(open.folder);
+    const record = sampleRecord({ installation: store.id, version: 1, uid: cluster.uid });
+    await createClusterRecords(store).save({ ...record, allocation, desired: { ...record.desired, podEncryption: 'auto' } });
+    await add(open, host, { name: 'web-1' });
+    await open.inventory.claim('web-1', { cluster, machine: 'demo-md-0-x' });
+    await host.become({ link: '2: eth0 inet 192.0.32.1/24 scope global eth0', 'default-route': 'dev eth0 src 192.0.32.1' });
+    expect(await add(open, host, { name: 'web-1' })).toMatchObject({ refused: { what: expect.stringContaining('at a public address') } });
+    expect(await add(open, host, { name: 'web-1', labels: { 'slipway.dev/trusted-network': 'true' } })).toMatchObject({
+      host: { facts: { nodeAddress: '192.0.32.1' } },
+    });
   });
 
   test("the inventory finds a host's current address from its earlier ones, even if the host moves back to an earlier address", async () => {
