@@ -16,6 +16,7 @@ import type { Inventory } from '../hosts/inventory.ts';
 import { findNewestKeys } from '../keys/newest-keys.ts';
 import { bundlePki } from '../pki/key-ring.ts';
 import { findAnnounced, withEndpoint } from '../recovery/new-endpoint.ts';
+import { withoutEndedAccess } from '../recovery/without-ended-access.ts';
 import { checkedBackup, readWholeBackup, type BackupCheck } from './recovery-request-activities.ts';
 import { checkImages } from './request-activities.ts';
 import { replaceReferences } from './seed-activities.ts';
@@ -118,7 +119,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
       const { name, uid, of, id, keys } = request;
       const taken = await whyTaken(name);
       if (taken !== undefined) throw new RecordConflictError(`${taken}. Nothing was changed.`);
-      const read = await readWholeBackup(deps, { cluster: of.name, uid: of.uid, id });
+      const read = await withoutEndedAccess(deps, await readWholeBackup(deps, { cluster: of.name, uid: of.uid, id }));
       await clearAbandonedSeeds(deps);
       reportProgress({ phase: "storing the backup's contents" });
       await deps.seeds.begin({ uid, name, attempt: currentWorkflow() });
