@@ -35,12 +35,13 @@ export function createSecretsKeyActivities({ bootstrapper, workload, secrets, re
       await untilAllEnded(
         machines.map(async (machine) => {
           const target = sshTarget({ cluster, machine });
+          const present = await bootstrapper.readEncryption(target, encryptionConfigPath, signal);
           // Until all API servers can read with the new key, each keeps the key that it writes with. The store cannot tell which that is,
           // because it also has keys of failed rotations, which some API servers never got.
-          const writing =
-            use === 'write' ? key : writingKey((await bootstrapper.readEncryption(target, encryptionConfigPath, signal)) ?? '');
-          const server = `https://${machine.address}:${apiServerPort}`;
-          await bootstrapper.loadEncryption(target, { config: renderEncryptionConfig(keys, writing), server }, signal);
+          const config = renderEncryptionConfig(keys, use === 'write' ? key : writingKey(present ?? ''));
+          // `loadEncryption` adds a comment, so an equal file is the one that the API server has started with, as after a recovery.
+          if (config === present) return;
+          await bootstrapper.loadEncryption(target, { config, server: `https://${machine.address}:${apiServerPort}` }, signal);
         }),
       );
       const others = Object.entries(keys).filter(([name]) => name !== String(key));

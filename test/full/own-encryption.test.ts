@@ -82,15 +82,15 @@ test('after a rotation missed a control plane, going back lets no API server wri
 
   const [, rotation = ''] =
     /operation (\S+) started/.exec((await installed().run(['apply', '-f', await slipwaysKey(2, 3), '--yes', '--detach'])).stderr) ?? [];
-  await untilTrue('key 2 on two control planes', async () => (await filesOf()).every((file) => file.includes('key-2')));
+  await untilTrue('key 2 on two control planes', async () => (await filesOf()).every((file) => file.includes('key-20002')));
   await installed().succeed(['cancel', rotation]);
   const before = await filesOf();
   await apply(await slipwaysKey(1, 3), '--detach');
   await untilTrue('new files on two control planes', async () => (await filesOf()).every((file, index) => file !== before[index]));
-  expect((await filesOf()).map((file) => /key-\d/.exec(file)?.[0])).toEqual(['key-1', 'key-1']);
+  expect((await filesOf()).map((file) => /key-\d+/.exec(file)?.[0])).toEqual(['key-10001', 'key-10001']);
 
   await readInside(missed, 'systemctl start ssh.service');
   await apply(await slipwaysKey(1, 3));
-  expect(await stored()).toMatch(/^k8s:enc:secretbox:v1:key-1:/);
+  expect(await stored()).toMatch(/^k8s:enc:secretbox:v1:key-30001:/);
   expect(await readWord()).toBe('open-sesame');
 });

@@ -72,6 +72,6 @@ test('while Secret encryption is turned on for three API servers, each can still
   }
   await applied;
   expect(await names()).toEqual(before);
-  expect(await stored()).toMatch(/^k8s:enc:secretbox:v1:key-1:/);
+  expect(await stored()).toMatch(/^k8s:enc:secretbox:v1:key-10001:/);
   expect(await etcdctl(before[0] ?? '', 'get /registry/secrets/ --prefix --print-value-only')).not.toContain('open-sesame');
 });

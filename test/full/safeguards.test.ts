@@ -353,7 +353,7 @@ describe('the key that encrypts Secrets in etcd', () => {
     const safeguards = { apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterSafeguards', metadata: { name: cluster } };
     await appendFile(manifest, `---\n${stringify({ ...safeguards, spec: { clusterName: cluster, secretsKey: 2 } })}`);
     await installed().succeed(['apply', '-f', manifest, '--yes']);
-    expect(await storedSecret()).toMatch(/^k8s:enc:secretbox:v1:key-2:/);
+    expect(await storedSecret()).toMatch(/^k8s:enc:secretbox:v1:key-10002:/);
   });
 
   test('the key that encrypts Secrets in etcd comes back from a backup after the cluster and its keys were deleted', async () => {

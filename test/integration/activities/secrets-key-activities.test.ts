@@ -38,6 +38,7 @@ function controlPlanes(first: number) {
         activities.loadSecretsKey({ cluster, allocation, machines, apiServerPort: 6443, key, use }),
       );
     },
+    files,
     writers: () => [...files.values()].map((file) => /identity|key-\d+/.exec(file)?.[0]),
   };
   return world;
@@ -68,4 +69,12 @@ test('a rotation that stopped in its second phase leaves each API server its key
   expect(world.writers()).toEqual(['key-2', 'key-2', 'key-1']);
   await world.load(3, 'write');
   expect(world.writers()).toEqual(['key-3', 'key-3', 'key-3']);
+});
+
+test('API servers that have started with the key are not made to wait for a reload', async () => {
+  const world = controlPlanes(2);
+  const before = new Map(world.files);
+  await world.load(2, 'read');
+  await world.load(2, 'write');
+  expect(world.files).toEqual(before);
 });
