@@ -23,6 +23,7 @@ import { replaceReferences } from './seed-activities.ts';
 import type { Services } from '../services/services.ts';
 import { clearAbandonedSeeds, concludeSeed, type SeedDeps } from '../store/clear-seeds.ts';
 import { cancellationSignal, currentWorkflow, reportProgress } from '../runtime/progress.ts';
+import { admitNobodyNew } from '../../domain/rollout/firewall-change.ts';
 import { RecordConflictError } from '../store/errors.ts';
 import type { CommandedSchedule, PatchSchedule } from '../../domain/state/schedules.ts';
 import { ignoreAway, withRoutes } from '../runtime/placement.ts';
@@ -133,7 +134,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
       // A clone gets only the keys of the snapshot's Secrets, and makes any later one itself.
       const secretsKeys = withoutSeeds({ ...(keys === 'kept' && found.secretsKeys), ...read.secrets.secretsKeys });
       // If the new cluster gets its own keys, drops the certificate authorities that the backed-up cluster's manifest provides.
-      const { pki: provided, ...rest } = moved;
+      const { pki: provided, ...rest } = admitNobodyNew(moved, (await records.load(of.uid))?.desired ?? moved);
       const before: DesiredCluster = keys === 'own' || provided === undefined ? rest : { ...rest, pki: provided };
       const wanted = new Set(collectSecrets(before).flatMap(({ value }) => ('ref' in value ? [value.ref] : [])));
       const texts = { interned: pick(interned, wanted), delivered: pick(delivered, wanted) };

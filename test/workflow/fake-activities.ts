@@ -368,7 +368,17 @@ function inventoryActivities(act: Act): ReturnType<typeof createInventoryActivit
     (activity: string) =>
     async ({ name = '' }: { readonly name?: string }) => {
       await act(activity);
-      return { cluster: name, canBeAdopted: false, endpoint: null, nodes: [], addons: [], obstacles: [], differences: [], manifest: null };
+      return {
+        cluster: name,
+        canBeAdopted: false,
+        endpoint: null,
+        nodes: [],
+        addons: [],
+        obstacles: [],
+        afterwards: [],
+        differences: [],
+        manifest: null,
+      };
     };
   return {
     listHosts: listing('listHosts'),

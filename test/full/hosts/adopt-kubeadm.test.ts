@@ -156,6 +156,8 @@ test('adopting a kubeadm cluster restarts nothing, and a firewall that cuts its 
 });
 
 const connect = (to: string) => `if timeout 3 bash -c 'exec 3<>/dev/tcp/${to}'; then echo reached; else echo cut ${to}; fi`;
+const probing = (targets: readonly string[]) =>
+  `for _ in $(seq 2000); do [ ! -e /run/enough ] || break; ${targets.map(connect).join('; ')}; sleep 0.1; done | sort -u`;
 
 test("the firewall cuts no connection, also from a host's second address, and locks a stranger out", async () => {
   await on(1, `ip address add ${spareAddress(99)}/32 dev eth0`);
@@ -163,8 +165,6 @@ test("the firewall cuts no connection, also from a host's second address, and lo
   await plain.kubectl(`run target --image=${probeImage} --overrides='${overrides}'`);
   await plain.kubectl('wait pod/target --for=condition=Ready --timeout=3m');
   const pod = await plain.kubectl('get pod target -o jsonpath={.status.podIP}');
-  const probing = (targets: readonly string[]) =>
-    `for _ in $(seq 2000); do [ ! -e /run/enough ] || break; ${targets.map(connect).join('; ')}; sleep 0.1; done | sort -u`;
   const probes = Promise.all([
     on(0, probing([`${addressOf(1)}/10250`])),
     on(1, probing([`${pod}/8080`, ...[2380, 6443, 10_250].map((port) => `${addressOf(0)}/${port}`)])),
