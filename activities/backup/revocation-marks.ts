@@ -9,8 +9,6 @@ const listForMs = 60 * 60_000;
 const patienceMs = 5_000;
 const restMs = 2 * 60_000;
 
-export type RevocationMarks = ReturnType<typeof createRevocationMarks>;
-
 /**
  * Keeps an empty file beside the backups for each revoked kubeconfig, named by its ID and expiry. A revocation then outlasts the store,
  * whichever backup is restored, and even if the cluster was down and could not be backed up.

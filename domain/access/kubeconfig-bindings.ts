@@ -50,7 +50,8 @@ function bindingOf({ issued, revoked }: KubeconfigRecord): Binding {
       annotations: { [RECORD_ANNOTATION]: JSON.stringify({ issued, ...defined({ revoked }) }) },
     },
     roleRef: { apiGroup, kind: 'ClusterRole', name: roleOf(issued) },
-    subjects: revoked === undefined ? [subjectOf(issued)] : [],
+    // The right to impersonate belongs to the certificate's own name, and a tenant's roles to the group that it then has.
+    subjects: revoked === undefined ? [{ ...subjectOf(issued), ...(issued.impersonates && { kind: 'User' }) }] : [],
   };
 }
 

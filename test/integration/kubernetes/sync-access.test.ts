@@ -94,6 +94,10 @@ test('a record that may impersonate is believed only with the role that it stand
   await other.kubeconfigs.add(uid, named);
   const granted = await other.sync();
   expect([granted.length, await (await connect(cluster)).sync()]).toEqual([1, granted]);
+  expect([...cluster.values()]).toMatchObject([
+    { rules: [{ resources: ['users'], resourceNames: ['ada'] }] },
+    { subjects: [{ kind: 'User' }] },
+  ]);
   for (const object of cluster.values()) if ('rules' in object) object.rules = [];
   expect(await (await connect(cluster)).sync()).toEqual([]);
 });
