@@ -9,6 +9,7 @@ import { removalOf } from '../../domain/hosts/host-state.ts';
 import { judgeListing } from '../../domain/hosts/judge-listing.ts';
 import { preparationHash, removalOrder } from '../../domain/hosts/order.ts';
 import type { Order, PoolState, PoolUse, FailedCall } from '../../domain/hosts/order.ts';
+import { maskParameters } from '../../domain/secrets/given-secrets.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Inventory } from './inventory.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
@@ -132,7 +133,7 @@ async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolCo
   // After an upgrade or a recovery, no apply has checked that the parameters admit Slipway and the machines.
   const isUnchecked = before.prepared !== undefined && !before.preparedFor;
   const lockedOut = isUnchecked ? await findLockOut(context, { state, use: { cluster, ...before }, parameters }, signal) : [];
-  const used = [parameters, ...orders.map(({ spec }) => spec.parameters)];
+  const used = [parameters, ...orders.map(({ spec }) => spec.parameters)].map(maskParameters);
   const formerParameters =
     before.formerParameters ?? (isUnchecked ? [...new Map(used.map((one) => [canonicalHash(one), one])).values()] : undefined);
   const request = {

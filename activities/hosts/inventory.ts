@@ -103,7 +103,8 @@ export function createInventory({
   const findClaim = (name: string): Promise<HostClaim | undefined> => readDocument(store, 'hostClaim', claimKey(name));
   const findEntry = async (name: string): Promise<HostEntry | undefined> => {
     const host = await readDocument(store, 'host', hostKey(name));
-    return host && { host, ...defined({ claim: await findClaim(name) }) };
+    const commands = (host?.power ?? host?.reinstall) && (await readDocument(store, 'hostCommands', commandsKey(name), box));
+    return host && { host: { ...host, ...commands }, ...defined({ claim: await findClaim(name) }) };
   };
   const find = async (name: string): Promise<HostEntry> => {
     const entry = await findEntry(name);
@@ -116,7 +117,12 @@ export function createInventory({
     if (privateKey !== undefined) await store.put(secretKey(host.name), box.encrypt(privateKey, secretKey(host.name)));
     if (jumpKey !== undefined) await store.put(jumpSecretKey(host.name), box.encrypt(jumpKey, jumpSecretKey(host.name)));
     const wanted = jump === undefined ? before : jump === 'none' ? undefined : withoutKey(jump);
-    await store.put(hostKey(host.name), encodeDocument('host', { ...host, ...defined({ jumpHost: wanted }) }));
+    const { power, reinstall } = host;
+    if ((power ?? reinstall) !== undefined) {
+      const commands = encodeDocument('hostCommands', defined({ power, reinstall }));
+      await store.put(commandsKey(host.name), box.encrypt(commands, commandsKey(host.name)));
+    }
+    await store.put(hostKey(host.name), encodeDocument('host', { ...withEmptyCommands(host), ...defined({ jumpHost: wanted }) }));
     if (jump === 'none') await store.delete(jumpSecretKey(host.name));
   };
   const loadSecret = async (name: string, key: string): Promise<string> => {
@@ -200,10 +206,12 @@ export function createInventory({
     async remove(name) {
       const { claim } = await find(name);
       if (claim !== undefined) throw new HostInUseError(name, claim);
-      for (const key of [hostKey(name), secretKey(name), jumpSecretKey(name), hostKeysKey(name)]) await store.delete(key);
+      for (const key of [hostKey(name), secretKey(name), jumpSecretKey(name), hostKeysKey(name), commandsKey(name)]) {
+        await store.delete(key);
+      }
     },
     async drop(name) {
-      for (const key of [secretKey, jumpSecretKey, hostKeysKey, hostKey, claimKey]) await store.delete(key(name));
+      for (const key of [secretKey, jumpSecretKey, hostKeysKey, hostKey, commandsKey, claimKey]) await store.delete(key(name));
     },
     async forget(name, pool) {
       const host = (await findEntry(name))?.host;
@@ -256,6 +264,15 @@ function withoutKey({ privateKey: _privateKey, ...jumpHost }: JumpLogin): JumpHo
   return jumpHost;
 }
 
+/** Keeps only the fact that a host has commands. They may hold a password, so the store has them encrypted under a key of their own. */
+function withEmptyCommands({ power, reinstall, ...host }: Host): Host {
+  return {
+    ...host,
+    ...(power && { power: { on: [] } }),
+    ...(reinstall && { reinstall: { ...reinstall, command: [] } }),
+  };
+}
+
 function isHeldBy(claim: HostClaim | undefined, { cluster, machine }: Claimant): boolean {
   return claim?.cluster.uid === cluster.uid && claim.machine === machine;
 }
@@ -271,6 +288,10 @@ function movedKey(key: string, before: HostAndPort): string {
 
 function claimKey(name: string): string {
   return `hosts/${name}/claim.json`;
+}
+
+function commandsKey(name: string): string {
+  return `hosts/${name}/commands`;
 }
 
 function jumpSecretKey(name: string): string {

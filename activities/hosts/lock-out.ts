@@ -6,6 +6,7 @@ import { findSshConnection } from '../../domain/hosts/firewall-scripts.ts';
 import type { PoolState, PoolUse } from '../../domain/hosts/order.ts';
 import { hostTarget } from './host-target.ts';
 import type { HostDeps } from './inventory.ts';
+import { maskParameters } from '../../domain/secrets/given-secrets.ts';
 import { PoolRefusedError } from './pool-errors.ts';
 import { askAll } from './run-on-host.ts';
 
@@ -40,7 +41,7 @@ export async function refuseLockOut(
   signal: AbortSignal,
 ): Promise<void> {
   const state = (await deps.inventory.pools.list()).find((pool) => pool.name === name);
-  if (state === undefined || isDeepStrictEqual(state.parameters, parameters)) return;
+  if (state === undefined || isDeepStrictEqual(state.parameters, maskParameters(parameters))) return;
   const found = await Promise.all(state.uses.map((use) => findLockOut(deps, { state, use, parameters }, signal)));
   const named = [...new Set(found.flat().map(({ address, whose }) => `${networkOfOne(address)} (${whose})`))];
   if (named.length === 0) return;

@@ -5,6 +5,7 @@ import type { ProvisionedPool } from '../../api/host-pool.ts';
 import { orderPrefix } from '../../domain/hosts/order.ts';
 import type { ListedMachine, NewStoredOrder, Order, OrderSpec, PoolListing, PoolState, PoolUse } from '../../domain/hosts/order.ts';
 import { nameSuffix } from '../../domain/plan/name-machines.ts';
+import { maskParameters } from '../../domain/secrets/given-secrets.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { documents, type Document, type Kind } from '../../stored/documents.ts';
 import type { Store } from '../seams/store.ts';
@@ -71,7 +72,7 @@ export function createPools({ store, box, now, onSaved }: Deps) {
         return {
           name,
           savedAt,
-          parameters,
+          parameters: maskParameters(parameters),
           minMachines,
           maxMachines,
           idleTimeoutMs,

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { renderUserData } from '../../domain/hosts/first-contact.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import { hasHadKey, sshFingerprint } from '../../domain/hosts/ssh-fingerprint.ts';
-import { scrub } from '../../domain/secrets/scrub.ts';
+import { hideGivenSecrets } from '../../domain/secrets/given-secrets.ts';
 import { reportProgress } from '../runtime/progress.ts';
 import { runProgram } from './run-program.ts';
 import { lastLines } from '../ssh/last-lines.ts';
@@ -44,7 +44,7 @@ export async function runReinstall(deps: Deps, name: string, signal: AbortSignal
   const { problem, stderr } = await runProgram({ words: command, env: [], timeoutMs, dropsOutput: true }, userData, signal);
   signal.throwIfAborted();
   if (problem === undefined) return;
-  const said = lastLines(scrub(stderr), 5).replaceAll('\n', ' | ');
+  const said = lastLines(hideGivenSecrets(stderr, { args: command.slice(1), inherited: process.env }), 5).replaceAll('\n', ' | ');
   // Names only the program, because the arguments may contain a password.
   throw new ReinstallError(`${command[0]} ${problem}${said === '' ? '' : `; it said: ${said}`}`);
 }

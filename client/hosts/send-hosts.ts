@@ -1,3 +1,4 @@
+import { defined } from '../../api/defined.ts';
 import type { ProvisionedPool } from '../../api/host-pool.ts';
 import type { PoolProbes } from '../../api/probe.ts';
 import { sealText } from '../../api/secrets/sealed-text.ts';
@@ -30,9 +31,13 @@ export async function sendHosts(
   let areFit = true;
   for (let start = 0; start < hosts.length; start += sideBySide) {
     const some = hosts.slice(start, start + sideBySide);
+    // Commands are sealed too, because their arguments may hold a password.
+    const commands = some.map(({ described: { power, reinstall } }) => JSON.stringify({ power, reinstall }));
+    const sealedCommands = commands.every((text) => text === '{}') ? [] : await sealForInventory(session, commands, 'host-pool');
     const answers = await askInventory(session, 'addHosts', {
-      hosts: some.map(({ described, key, jumpKey }) => ({
+      hosts: some.map(({ described: { power: _power, reinstall: _reinstall, ...described }, key, jumpKey }, index) => ({
         ...described,
+        ...defined({ commands: sealedCommands[index] }),
         key: sealedOf(key),
         ...(jumpKey !== undefined && { jumpKey: sealedOf(jumpKey) }),
         trustOnFirstUse,

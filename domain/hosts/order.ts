@@ -5,6 +5,7 @@ import { selects } from '../../api/label-selector.ts';
 import type { ProvisionerAnswer } from '../../api/provisioner-protocol.ts';
 import type { OrderedPlace } from '../network/reach.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
+import { maskParameters } from '../secrets/given-secrets.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import { countHostsFor, type HostRequest } from './choose-hosts.ts';
 import type { HostEntry, OrderedHost } from './host.ts';
@@ -165,7 +166,8 @@ export function chooseRoute(order: Order, { bastion, orders }: PoolState): 'dire
 
 /** Returns the hash of what a PrepareRequest depends on. Another hash would make each pool prepare its clusters again. */
 export function preparationHash({ parameters, bastion }: Pick<Provisioner, 'parameters' | 'bastion'>): string {
-  return canonicalHash(bastion === undefined ? parameters : [parameters, 'bastion']);
+  const masked = maskParameters(parameters);
+  return canonicalHash(bastion === undefined ? masked : [masked, 'bastion']);
 }
 
 /**
