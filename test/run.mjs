@@ -82,11 +82,11 @@ const slow = [
 const stages = [
   [
     withoutClusters.map((check) => under(check, lowPriority)),
-    [e2e('clusters', ['test/e2e/@(package|in-memory|take-over).test.ts', 'test/contract/**'])],
+    [e2e('clusters', ['test/e2e/@(package|in-memory|markers|take-over).test.ts', 'test/contract/**'])],
   ],
   [
     [vitest('workflow'), e2e('contracts', ['test/e2e/**'])],
-    [e2e('commands', ['test/e2e/!(in-memory|take-over).test.ts', 'test/contract/**']), vitest('integration')],
+    [e2e('commands', ['test/e2e/!(in-memory|markers|take-over).test.ts', 'test/contract/**']), vitest('integration')],
   ],
   [isFull ? slow : []],
 ];

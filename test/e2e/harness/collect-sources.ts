@@ -25,7 +25,7 @@ export async function collectSources(installation: Installation): Promise<readon
   ];
 }
 
-async function readFolder(folder: string, what: string): Promise<readonly Source[]> {
+export async function readFolder(folder: string, what: string): Promise<readonly Source[]> {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true });
   const files = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   return Promise.all(files.map(async (file) => source(`${what} ${relative(folder, file)}`, await readFile(file))));

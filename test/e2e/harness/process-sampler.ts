@@ -1,12 +1,12 @@
 /**
- * Program that writes the command lines and environments of all processes on this host, containers included, to the
- * file in its argument until it gets SIGTERM.
+ * Program that writes the command lines of all processes on this host, containers included, to the
+ * file in its first argument until it gets SIGTERM. With the second argument "environ", it adds their environments.
  */
 import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 
-const output = process.argv[2];
-if (output === undefined) throw new Error('usage: process-sampler.ts FILE');
+const [output, more] = process.argv.slice(2);
+if (output === undefined) throw new Error('usage: process-sampler.ts FILE [environ]');
 process.once('SIGTERM', () => process.exit(0));
 
 /** Milliseconds after which a process no longer changes its command line, so that it is read less often. */
@@ -25,7 +25,8 @@ for (;;) {
     const command = read(`/proc/${pid}/cmdline`);
     if (command === '' || seen.has(`${pid} ${command}`)) continue;
     seen.add(`${pid} ${command}`);
-    appendFileSync(output, `${command.replaceAll('\0', ' ')}\n${read(`/proc/${pid}/environ`).replaceAll('\0', '\n')}\n`);
+    const variables = more === 'environ' ? read(`/proc/${pid}/environ`) : '';
+    appendFileSync(output, `${command.replaceAll('\0', ' ')}\n${variables.replaceAll('\0', '\n')}\n`);
   }
   await delay(5);
 }

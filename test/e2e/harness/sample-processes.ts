@@ -11,10 +11,13 @@ import { until } from './until.ts';
 const sampler = fileURLToPath(new URL('process-sampler.ts', import.meta.url));
 
 /** Records the process list until `stop`, which returns everything recorded. Needs Linux's /proc. */
-export async function sampleProcesses({ home }: Installation): Promise<{ readonly stop: () => Promise<string> }> {
+export async function sampleProcesses(
+  { home }: Installation,
+  { withVariables = true } = {},
+): Promise<{ readonly stop: () => Promise<string> }> {
   if (!existsSync('/proc/self/cmdline')) throw new Error('this test reads the process list from /proc, which this host does not have');
   const file = join(home.root, 'process-list.txt');
-  const child = spawn(process.execPath, [sampler, file], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = spawn(process.execPath, [sampler, file, withVariables ? 'environ' : ''], { stdio: ['ignore', 'ignore', 'inherit'] });
   onTestFinished(() => void child.kill('SIGKILL'));
   await until('the process list to be read', () => existsSync(file) || undefined);
   return {
