@@ -132,12 +132,17 @@ async function addRule(client: Client, group: string, rule: OpenStackRule): Prom
 
 /** Puts running machines into the group of their role, which may be newer than they are. */
 async function attach(client: Client, group: string, machines: readonly { readonly order: string }[], tags: PrepareRequest['tags']) {
-  if (machines.length === 0) return;
-  const members = new Set((await client.read(named, 'port list', { 'security-group': group })).map(({ Name }) => Name));
   for (const { order } of machines) {
     const { name } = ofOrder({ order, tags: { ...tags, 'slipway-order': order } });
-    for (const port of members.has(name) ? [] : await findAll(client, 'port', { name })) {
-      await client.run('port set', { 'security-group': group }, port);
+    for (const port of await findAll(client, 'port', { name })) {
+      // Client 6.0 cannot list ports by their group.
+      const { security_group_ids: groups } = await client.read(
+        z.object({ security_group_ids: z.array(z.string()) }),
+        'port show',
+        {},
+        port,
+      );
+      if (!groups.includes(group)) await client.run('port set', { 'security-group': group }, port);
     }
   }
 }

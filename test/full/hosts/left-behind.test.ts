@@ -76,7 +76,7 @@ test("a deleted cluster's users lose access, and its volumes' files keep the hos
     stderr: expect.stringContaining(advice),
   });
   const [, ...file] = (await manifest('second')).slice(0, -1);
-  expect((await run(['plan', ...file])).stdout.replaceAll(/\s+/g, ' ')).toContain(advice);
+  expect(await tell(['plan', ...file])).toContain(advice);
   expect([(await run(['host', 'free', host])).code, (await run(['host', 'free', host, '--wipe'])).code]).toEqual([2, 2]);
   await succeed(['host', 'free', host, '--wipe', '--yes']);
   expect([await readInside(host, 'ls -A /var/db'), await succeed(['host', 'list'])]).toEqual(['', expect.stringContaining(' free ')]);

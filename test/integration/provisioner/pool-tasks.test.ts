@@ -310,7 +310,7 @@ test('networks that would lock Slipway out are refused before anything is stored
 test('after an upgrade, a cluster is prepared again with its former parameters, and Slipway stays admitted', async () => {
   const parameters = { sshNetworks: ['198.51.100.0/24'] };
   const cloud = await openPrepared(parameters, { isUpgraded: true });
-  await expect.poll(() => cloud.inventory.pools.findUse('cloud', cluster.uid), patient).toHaveProperty('preparedFor');
+  await expect.poll(() => cloud.inventory.pools.findUse('cloud', cluster.uid), patient).toHaveProperty('formerParameters');
   expect(await cloud.lastPrepareRequest()).toMatchObject({
     parameters: { sshNetworks: ['198.51.100.0/24', '192.0.2.7/32'] },
     formerParameters: [parameters, {}],
