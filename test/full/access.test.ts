@@ -52,7 +52,7 @@ async function listed(name: string) {
   return item.parse(items.find(({ reason }) => reason === name));
 }
 
-const backUp = async () => /\d{8}-\d{6}-[0-9a-f]{6}/.exec((await installed().run(['backup', 'create', cluster])).stderr)?.[0] ?? '';
+const backUp = async () => (await slipway('backup', 'create', cluster)).trim();
 const revoke = async (name: string) => installed().run(['access', 'revoke', cluster, (await listed(name)).id]);
 
 /** Writes the manifest with the tenant "red" and those of `others`, and with a ClusterLogin if `login` is given. */
@@ -140,7 +140,7 @@ test('a user who is removed loses the kubeconfigs that she has fetched, also tha
   await slipway('user', 'add', 'anna', '-f', fileOf('anna.toml'));
   const env = { SLIPWAY_HOME: fileOf('anna'), TEMPORAL_CONFIG_FILE: fileOf('anna.toml') };
   await installed().succeed(['get', 'kubeconfig', cluster, '-f', fileOf('of anna')], { env });
-  await slipway('backup', 'create', cluster);
+  await backUp();
   await installed().succeed(['backup', 'open', cluster, '-f', fileOf('backup of anna')], { env });
   expect([await readsSecrets('of anna'), await readsSecrets('backup of anna')]).toEqual(['yes', 'yes']);
   note(await slipway('access', 'list', cluster));
