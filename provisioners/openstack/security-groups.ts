@@ -16,7 +16,7 @@ const named = z.array(z.object({ ID: z.string(), Name: z.string().nullable() }))
 const foundRule = z.object({
   id: z.string(),
   direction: z.string(),
-  description: z.string().nullish(),
+  description: z.string().nullable(),
   protocol: z.string().nullish(),
   port_range_min: z.number().nullish(),
   port_range_max: z.number().nullish(),
@@ -79,13 +79,14 @@ export async function ensureSecurityGroups(
     ({ securityGroupRules: rules }) => openStackParametersSchema.shape.securityGroupRules.safeParse(rules).data ?? [],
   );
   for (const [role, group] of groups) {
-    const { rules } = await client.read(z.object({ rules: z.array(foundRule) }), 'security group show', {}, group);
+    const { rules } = await client.read(z.object({ rules: z.array(withID) }), 'security group show', {}, group);
     const isOwn = (rule: FoundRule): boolean =>
       rule.description?.endsWith(MARK) === true ||
       (role in builtIn && isUnmarkedOpening(rule, apiPort)) ||
       former.filter(isOf(role)).some((one) => isUnmarkedCopy(rule, one));
-    const surplus = rules.filter((rule) => !kept.has(rule.id) && isOwn(rule)).map(({ id }) => id);
-    await remove(client, 'security group rule', surplus);
+    for (const { id } of rules.filter((rule) => !kept.has(rule.id))) {
+      if (isOwn(await client.read(foundRule, 'security group rule show', {}, id))) await remove(client, 'security group rule', [id]);
+    }
   }
   return Object.fromEntries(groups);
 }

@@ -73,6 +73,9 @@ def neutron():
 
     from neutron import server
     from neutron.common.config import load_paste_app
+
+    # Neutron shows descriptions only of the models that are loaded early, and `head` loads these too late.
+    import neutron.db.models.securitygroup  # noqa: F401
     from neutron.db.migration.models import head
     from sqlalchemy import create_engine
 
