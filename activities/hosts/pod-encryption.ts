@@ -28,11 +28,9 @@ export async function previewPodTraffic(
   const why = exposedPools && whyEncrypt(known, { requirements, entries, exposedPools });
   const traffic = why === undefined ? request.traffic : 'encrypted';
   const refusals = refuseUnfit(traffic === 'encrypted' ? await tryWireGuard(deps, known, signal) : known, traffic, isNew);
-  if (refusals.length > 0)
-    return { refusals: why === undefined ? refusals : refusals.toSpliced(1, 0, `The cluster needs it, because ${why}`) };
+  if (refusals.length > 0) return { refusals: why ? refusals.toSpliced(1, 0, `The cluster needs it, because ${why}`) : refusals };
   if (!isNew) return {};
-  if (traffic === 'encrypted')
-    return { podTraffic: `encrypted with WireGuard, ${why === undefined ? 'as the manifest asks' : `because ${why}`}` };
+  if (traffic === 'encrypted') return { podTraffic: `encrypted with WireGuard, because ${why ?? 'the manifest asks for it'}` };
   const isCertain = known.length === request.hosts.length;
   return {
     podTraffic: isCertain

@@ -37,10 +37,12 @@ export function networksOverlap(a: Ipv4Network, b: Ipv4Network): boolean {
 
 /** The networks that the internet does not route (RFC 6890), with multicast. */
 const unrouted = [
-  ...['10.0.0.0/8', '100.64.0.0/10', '172.16.0.0/12', '192.168.0.0/16'],
-  ...['192.0.2.0/24', '198.18.0.0/15', '198.51.100.0/24', '203.0.113.0/24'],
-  ...['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '192.0.0.0/24', '224.0.0.0/3'],
-].map(parseIpv4Network);
+  ['10.0.0.0/8', '100.64.0.0/10', '172.16.0.0/12', '192.168.0.0/16'],
+  ['192.0.2.0/24', '198.18.0.0/15', '198.51.100.0/24', '203.0.113.0/24'],
+  ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '192.0.0.0/24', '224.0.0.0/3'],
+]
+  .flat()
+  .map(parseIpv4Network);
 
 /** True for an IPv4 address of the internet; false for any other text. */
 export function isPublicIpv4(text: string): boolean {

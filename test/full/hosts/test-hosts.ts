@@ -92,10 +92,8 @@ export async function startTestHosts({
   };
   const hosts = await Promise.all(Array.from({ length: count }, start));
   await Promise.all(hosts.map(untilAnswers));
-  if (apart)
-    await Promise.all(
-      hosts.map(({ name }) => readInside(name, `ip route replace default via ${gateway}; echo nameserver ${gateway} >/etc/resolv.conf`)),
-    );
+  const addRoute = `ip route replace default via ${gateway}; echo nameserver ${gateway} >/etc/resolv.conf`;
+  if (apart) await Promise.all(hosts.map(({ name }) => readInside(name, addRoute)));
   const networks = [network];
   return {
     hosts,

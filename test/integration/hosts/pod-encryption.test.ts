@@ -39,12 +39,12 @@ async function open(hosts: readonly Host[], pools: readonly ProvisionedPool[] = 
   return {
     inventory,
     claim,
-    async create(traffic: PodTraffic) {
+    create: async (traffic: PodTraffic) => {
       const pods = { traffic, requirements };
       const { m: firstPlace } = await claim(traffic);
       return addresses.allocate({ cluster, avoid: [], apiServerPort: 6443, pods, ...defined({ firstPlace }) }, signal);
     },
-    async plan(traffic: PodTraffic, exitCode = 0) {
+    plan: async (traffic: PodTraffic, exitCode = 0) => {
       const entries = await inventory.list();
       const projected = projectHosts(cluster, [{ taking: [{ machine: 'm', ...request }], leaving: [] }], entries, traffic);
       const chosen = hosts.filter(({ name }) => name === projected.hosts['m']);

@@ -60,9 +60,9 @@ test.for<readonly [Choice, string, readonly string[]]>([
   expect(describePodTraffic({ desired: onHosts(choice), allocation }, hosts).map(({ reason }) => reason)).toEqual(reasons);
 });
 
-test('an address that ipaddr.js takes for public is public, and one that it takes for private is not', () => {
+test('an address that ipaddr.js takes for public is public, and one that it takes for private is not', async () => {
   const near = fc.tuple(fc.constantFrom(9, 10, 11, 100, 169, 172, 192, 198, 203), fc.nat(2 ** 24 - 1));
-  fc.assert(
+  await fc.assert(
     fc.property(near, ([first, rest]) => {
       const address = formatIpv4(first * 2 ** 24 + rest);
       const range = ipaddr.parse(address).range();
