@@ -16,8 +16,8 @@ const probeTimeoutMs = 60_000;
 const maxAttempts = 5;
 
 const noBridgeFilter = 'br_netfilter=missing';
-/** Tries what a Machine's entrypoint does at each start, because nobody would see that fail. */
-const loadBridgeFilter = `[ -e /proc/sys/net/bridge ] || modprobe br_netfilter || echo ${noBridgeFilter}`;
+/** Tries what a Machine's entrypoint does at each start, because nobody would see that fail. NetworkPolicies need xt_NFQUEUE. */
+const loadBridgeFilter = `modprobe xt_NFQUEUE 2>/dev/null; [ -e /proc/sys/net/bridge ] || modprobe br_netfilter || echo ${noBridgeFilter}`;
 
 /**
  * Finds out once per Docker engine which privileges a container can get: starts a probe container and drops what the engine refuses.

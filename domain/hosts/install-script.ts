@@ -70,6 +70,9 @@ if ! systemd-detect-virt --quiet --container && modprobe nf_conntrack; then
   raise nf_conntrack_buckets "$((entries / 4))"
 fi`;
 
+/** Loads the module through which NetworkPolicies see packets. The kernel does not load it on demand for a table of the family inet. */
+const loadPolicyQueue = 'if modprobe xt_NFQUEUE 2>/dev/null; then echo xt_NFQUEUE >/etc/modules-load.d/slipway-policies.conf; fi';
+
 /**
  * Links Slipway's runtime and CNI plugins into the usual places, unless the host has its own there. Links to /usr/lib/cni are from older
  * versions of Slipway, which took the plugins from Debian.
@@ -102,6 +105,7 @@ ${linkPrograms}
 printf 'overlay\\nbr_netfilter\\n' >/etc/modules-load.d/slipway.conf
 modprobe -a overlay br_netfilter 2>/dev/null || true
 sysctl --quiet --load /etc/sysctl.d/90-slipway.conf
+${loadPolicyQueue}
 ${sizeConntrack}
 ${configureContainerd}
 ${importImages(`${hostFolder}/images.tar`)}
@@ -130,6 +134,7 @@ systemctl daemon-reload`;
 /** Prepares a host for a new Machine: configures containerd and starts the services that were stopped when the host was cleaned. */
 export const readyScript = `set -eu
 ${setNetworksAside()}
+${loadPolicyQueue}
 ${sizeConntrack}
 ${configureContainerd}
 ${restoreImages}
