@@ -60,7 +60,11 @@ async function create(safeguards?: object): Promise<void> {
   }
 }
 
-const readPodAddress = (): Promise<string> => kubectl('get', 'pod', marker, '-o', 'jsonpath={.status.podIP}');
+/** Waits for the address, because a Pod has none while its Node boots. */
+const readPodAddress = (): Promise<string> =>
+  until("the Pod's address", async () => (await kubectl('get', 'pod', marker, '-o', 'jsonpath={.status.podIP}')) || undefined, {
+    everyMs: 3000,
+  });
 
 /** Sends the marker a thousand times from Pod to Pod, until the answer names it too. Returns what the bridge has carried meanwhile. */
 async function capture() {
