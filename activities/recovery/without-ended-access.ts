@@ -1,8 +1,10 @@
 import { defined } from '../../api/defined.ts';
 import { readObjects } from '../../api/delivered-objects.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { mapSecretsAsync } from '../../api/secrets/map-secrets.ts';
 import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { describeEnded, findEnded, withoutGrants } from '../../domain/access/grants.ts';
+import { describeChangedUsers, hostUsersOf, withUsersOf } from '../../domain/access/host-users.ts';
 import { loginHash } from '../../domain/rollout/published.ts';
 import { readBackup, type ReadBackup } from '../backup/read-backup.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
@@ -23,7 +25,7 @@ type Specification = {
 };
 
 /**
- * Returns a backup whose specification lacks the grants and the ClusterLogin that the cluster's newest known manifest no longer has, so
+ * Returns a backup whose specification lacks the grants, ClusterLogin and users that the cluster's newest known manifest no longer has, so
  * that a recovery lets nobody back in. `ended` says what was taken out.
  */
 export async function withoutEndedAccess(
@@ -33,7 +35,8 @@ export async function withoutEndedAccess(
   const own = specificationOf(read);
   const { oidc: login, resourceSets: sets = [], ...rest } = own.desired;
   const grants = await grantsOf(sets, own.reveal);
-  const newest = grants.given.length > 0 || login !== undefined ? await findNewer(deps, read) : undefined;
+  const letsIn = grants.given.length > 0 || login !== undefined || hostUsersOf(rest).length > 0;
+  const newest = letsIn ? await findNewer(deps, read) : undefined;
   if (newest === undefined) return read;
 
   const { uid } = read.manifest.cluster;
@@ -63,11 +66,19 @@ export async function withoutEndedAccess(
   const isOtherLogin = login !== undefined && loginHash(login) !== loginHash(newer);
   const clientSecret = isOtherLogin && newer?.clientSecret ? await keep(await newest.reveal(newer.clientSecret), 'interned') : undefined;
   const oidc = isOtherLogin ? newer && { ...newer, ...defined({ clientSecret }) } : login;
+  const withPasswords = await mapSecretsAsync(newest.desired, async (value, path) =>
+    path.endsWith('.passwd') ? keep(await newest.reveal(value), 'interned') : value,
+  );
+  const renewed = withUsersOf(rest, withPasswords);
   return {
     ...read,
-    manifest: { ...read.manifest, desired: { ...rest, ...defined({ oidc }), ...(sets.length > 0 && { resourceSets }) } },
+    manifest: { ...read.manifest, desired: { ...renewed, ...defined({ oidc }), ...(sets.length > 0 && { resourceSets }) } },
     secrets: { ...read.secrets, ...added },
-    ended: [...describeEnded(present, ended), ...(isOtherLogin ? [`the ClusterLogin stays ${newer ? 'as it is now' : 'removed'}`] : [])],
+    ended: [
+      ...describeEnded(present, ended),
+      ...(isOtherLogin ? [`the ClusterLogin stays ${newer ? 'as it is now' : 'removed'}`] : []),
+      ...describeChangedUsers(rest, renewed),
+    ],
   };
 }
 

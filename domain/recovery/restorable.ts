@@ -1,5 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { withUsersOf } from '../access/host-users.ts';
 import { templateHash } from '../rollout/machine-template.ts';
 import type { FieldOverride } from '../state/cluster-state.ts';
 import { type Machine, joinedControlPlanes } from '../state/machine.ts';
@@ -62,7 +63,7 @@ export function specificationThatRan(
   if (before === undefined) return desired;
   // Replicas and the key of Secrets change without new Machines, so the snapshot may already have the new ones.
   const { replicas, secretsKey } = desired.controlPlane;
-  return {
+  const templates = {
     ...desired,
     controlPlane: { ...before.controlPlane, replicas, ...(before.controlPlane.secretsKey !== undefined && defined({ secretsKey })) },
     machineDeployments: desired.machineDeployments.map((pool) => ({
@@ -70,4 +71,5 @@ export function specificationThatRan(
       replicas: pool.replicas,
     })),
   };
+  return withUsersOf(templates, desired);
 }

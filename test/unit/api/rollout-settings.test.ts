@@ -188,7 +188,7 @@ describe('approval gates', () => {
 
   test('warns of an unknown slipway.dev annotation, and of one on the wrong kind', () => {
     expect(warningsOf(annotate('Cluster', 'slipway.dev/approve', 'x'))).toEqual([
-      `metadata.annotations[slipway.dev/approve]: Slipway knows no annotation with this name on this kind; leave it out, or use one of ${GATES}, slipway.dev/network-addon, slipway.dev/deletion-protection, slipway.dev/kube-proxy-mode`,
+      `metadata.annotations[slipway.dev/approve]: Slipway knows no annotation with this name on this kind; leave it out, or use one of ${GATES}, slipway.dev/network-addon, slipway.dev/network-policies, slipway.dev/deletion-protection, slipway.dev/kube-proxy-mode`,
     ]);
     expect(warningsOf(annotate('MachineDeployment', GATES, 'after-canary'))).toEqual([
       `metadata.annotations[${GATES}]: Slipway reads this annotation only on a Cluster; put it on the Cluster`,

@@ -7,6 +7,7 @@ import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
 import { createSealingKeyPair, seal, unseal } from '../../../api/secrets/sealed-box.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
 import { accessTo } from '../../../cli/kubeconfig/get-kubeconfig.ts';
+import { hostUsersOf } from '../../../domain/access/host-users.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { operationOf } from '../cluster-fixture.ts';
@@ -139,21 +140,23 @@ const expectClosed = async (world: SimulatedWorld, name: string, operationId: st
   const state = await untilEnded(name, operationId);
   expect(operationOf(state).phase).toBe('Succeeded');
   expect([await admins(world, state), await granted(world, state), state.desired.oidc]).toEqual([[], valid, undefined]);
+  expect(hostUsersOf(state.desired)).toEqual([]);
 };
 
-test('no recovery from an older backup lets a tenant, a login or a kubeconfig back in, even without the store', async () => {
+test('no recovery from an older backup lets a tenant, a login, a user or a kubeconfig back in, even without the store', async () => {
   const oidc = { ...OIDC_DEFAULTS, issuerURL: 'https://login.example.com', clientID: 'a' };
   const before = await createSimulatedWorld(env());
   const bare = simulatedDesired('back', 1, 0);
   const { id, keys, stays } = await before.withWorkers(async () => {
-    const state = await before.create({ ...(await withTenant(bare, ['team'])), oidc });
+    const bootstrap = { ...bare.controlPlane.bootstrap, users: [{ name: 'anna', sshAuthorizedKeys: ['ssh-ed25519 AAAA'] }] };
+    const state = await before.create({ ...(await withTenant(bare, ['team'])), oidc, controlPlane: { ...bare.controlPlane, bootstrap } });
     const [staying, leaver] = [await issue(state), await issue(state), await issue(state, { tenant: 'red' })];
     const older = await backUp('back');
     await before.create(bare);
     await revoke(state, leaver.id);
     await expect.poll(() => countBackups('back')).toBeGreaterThanOrEqual(3);
     const backup = await ask('checkBackup', { cluster: 'back', id: older });
-    expect(backup.endedAccess).toHaveLength(3);
+    expect(backup.endedAccess).toHaveLength(4);
     const request = { survey: await ask('surveyRecovery', { ...state, backup, members: 1 }), actor: 'tester' };
     const { operationId } = await ask(workflowTypes.recoverManaged, { cluster: state.identity, backup, request });
     await expectClosed(before, 'back', operationId, [staying.id]);
@@ -165,7 +168,7 @@ test('no recovery from an older backup lets a tenant, a login or a kubeconfig ba
   const after = await createSimulatedWorld(env(), 100, before);
   await after.withWorkers(async () => {
     const backup = await ask('checkBackup', { cluster: 'back', id, key: seal(await sealingKey(), keys, 'backup-key') });
-    const lost = await ask(workflowTypes.recoverLost, { ...backup.cluster, backup, changes: [], actor: 'tester' });
+    const lost = await ask(workflowTypes.recoverLost, { ...backup.cluster, backup, changes: [], skipBackup: true, actor: 'tester' });
     await expectClosed(after, 'back', lost.operationId, stays);
     await untilEnded('back', (await send('back', 'delete', { prepared: [] })).operationId);
     const { checked } = await ask('checkSource', { name: 'heir', from: 'back', id });
