@@ -30,6 +30,7 @@ export function chooseSurvivors(members: readonly InspectedMember[]): SurvivorCh
     if (state === 'corrupt') return [`${machine} has data that etcd reports as corrupt`];
     return state === 'empty' ? [`${machine} has no etcd data`] : (problem?.replace(/\.$/, '') ?? []);
   });
+  if (members.length === 0) return { action: 'refuse', reasons: ['Slipway knows no control plane of it that has joined'] };
   return survivors.length === 0 ? { action: 'refuse', reasons } : { action: 'snapshot', survivors, reasons };
 }
 

@@ -9,6 +9,7 @@ test.for<readonly [readonly InspectedMember['state'][], object]>([
   [['alone', 'majority', 'unknown'], { action: 'ask-majority', via: 'cp-1' }],
   [['alone', 'silent', 'corrupt'], { action: 'snapshot', survivors: [{ machine: 'cp-0' }, { machine: 'cp-1', fromFiles: true }] }],
   [['empty', 'unknown'], { action: 'refuse', reasons: ['cp-0 has no etcd data'] }],
+  [[], { action: 'refuse', reasons: ['Slipway knows no control plane of it that has joined'] }],
 ])('survivors are the members with intact data, unless one has a leader: %j', ([states, choice]) => {
   expect(chooseSurvivors(states.map((state, index) => ({ machine: `cp-${index}`, state })))).toMatchObject(choice);
 });
