@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { HostEntry } from '../../domain/hosts/host.ts';
 import { keysOnlyScript, revokeCloudKeysScript } from '../../domain/hosts/cloud-login-scripts.ts';
 import { hasLostKeyPair } from '../../domain/hosts/cloud-access.ts';
+import { enforcePoliciesScript } from '../../domain/hosts/install-script.ts';
 import type { PoolState } from '../../domain/hosts/order.ts';
 import { existingMachines } from '../../domain/state/breakfix.ts';
 import { hasJoined } from '../../domain/state/machine.ts';
@@ -32,8 +33,8 @@ const sideBySide = 25;
 const roundsPerRead = 10;
 
 /**
- * Keeps who may log in to each host in line with the manifests, until the signal aborts. This reaches the hosts that no operation does: one
- * that was off, whose Machine is held or in breakfix, or that an earlier release has left.
+ * Keeps who may reach each host and its Pods in line with the manifests, until the signal aborts. This covers the hosts that no operation
+ * does: one that was off, whose Machine is held or in breakfix, or that an earlier release has left.
  */
 export async function keepAccess(deps: Deps): Promise<void> {
   const { inventory, signal, warn, everyMs = 30_000 } = deps;
@@ -65,6 +66,7 @@ export async function keepAccess(deps: Deps): Promise<void> {
     if (claim === undefined && host.quarantined !== undefined) return;
     if (claim === undefined && host.volumeFiles === undefined && host.formerUses?.length) await lookForVolumeFiles(deps, host, signal);
     if (claim?.machine !== undefined && (machine === undefined || !(hasJoined(machine) || machine.phase === 'Deleting'))) return;
+    if (machine && state?.desired.controlPlane.safeguards?.networkPolicies) await run('enforcing NetworkPolicies', enforcePoliciesScript);
     const users = (state && machine && findOwner(state.desired, machine)?.bootstrap.users) ?? [];
     await ifChanged('users', [users, state?.revision], async () => {
       // A Machine may have claimed the host since it was listed.

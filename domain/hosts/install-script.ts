@@ -73,6 +73,14 @@ fi`;
 /** Loads the module through which NetworkPolicies see packets. The kernel does not load it on demand for a table of the family inet. */
 const loadPolicyQueue = 'if modprobe xt_NFQUEUE 2>/dev/null; then echo xt_NFQUEUE >/etc/modules-load.d/slipway-policies.conf; fi';
 
+/** Makes NetworkPolicies work on a running Machine that lacks the module. Their controller writes its rules only when it starts again. */
+export const enforcePoliciesScript = `lacked=$([ -d /sys/module/xt_NFQUEUE ] || echo yes)
+${loadPolicyQueue}
+[ -n "$lacked" ] && [ -d /sys/module/xt_NFQUEUE ] || exit 0
+for process in /proc/[0-9]*; do
+  case "$(tr '\\0' ' ' 2>/dev/null <"$process/cmdline")" in '/bin/netpol --hostname-override='*) kill "\${process#/proc/}" ;; esac
+done`;
+
 /**
  * Links Slipway's runtime and CNI plugins into the usual places, unless the host has its own there. Links to /usr/lib/cni are from older
  * versions of Slipway, which took the plugins from Debian.

@@ -28,6 +28,7 @@ let sender: VirtualHost;
 let receiver: VirtualHost;
 let kubectl: Kubectl;
 
+const policyModules = '/etc/modules-load.d/slipway-policies.conf';
 const seldom = { interval: 3000 };
 const pathOf = (name: string): string => join(installed().home.root, name);
 const slipway = (...args: readonly string[]): Promise<string> => installed().succeed(args);
@@ -142,15 +143,6 @@ systemd-run --quiet --unit=lease sh -c 'while sleep 1; do [ -e /run/flannel/subn
   expect(await read('apply', ...(await write({ podEncryption: false })), '--yes')).toContain('cannot be switched off');
 });
 
-test('NetworkPolicies hold for encrypted traffic', async () => {
-  const policy = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: 'deny' }, spec: { podSelector: {} } };
-  await writeFile(pathOf('policy.yaml'), stringify(policy));
-  await kubectl('create', '-f', pathOf('policy.yaml'));
-  const url = `http://${await readPodAddress()}:8080/`;
-  await expect.poll(() => kubectl('exec', 'sender', '--', '/probe', 'fetch', url).catch(String), seldom).toContain('deadline exceeded');
-  await kubectl('delete', '-f', pathOf('policy.yaml'));
-});
-
 test("without flannel's link, packets for Pods have no route", async () => {
   expect(await receiver.run('ip link del flannel-wg; ip route get 10.244.0.9 2>&1 || true')).toContain('No route to host');
 });
@@ -158,6 +150,8 @@ test("without flannel's link, packets for Pods have no route", async () => {
 test('after a sudden reboot a Node has a new key, and its traffic is encrypted again', async () => {
   const readKey = (): Promise<string> => receiver.run('sha256sum /run/flannel/wgkey');
   const before = await readKey();
+  // Makes it a host of 0.4.0 for the next test.
+  await receiver.run(`[ -d /sys/module/xt_NFQUEUE ] && rm ${policyModules}`);
   await receiver.run('sync; systemd-run --quiet --on-active=2 --timer-property=AccuracySec=1 reboot --force --force');
   await receiver.untilDown();
   await receiver.boot(101);
@@ -165,6 +159,18 @@ test('after a sudden reboot a Node has a new key, and its traffic is encrypted a
   await receiver.run('[ ! -e /etc/cni/net.d/90-slipway.conflist ] || [ -e /run/flannel/subnet.env ]');
   await expectEncrypted();
   expect(await readKey()).not.toBe(before);
+});
+
+test('NetworkPolicies hold for encrypted traffic, also on a host whose earlier release did not load their module', async () => {
+  await receiver.run('[ ! -d /sys/module/xt_NFQUEUE ]');
+  const policy = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: 'deny' }, spec: { podSelector: {} } };
+  await writeFile(pathOf('policy.yaml'), stringify(policy));
+  await kubectl('create', '-f', pathOf('policy.yaml'));
+  await slipway('down');
+  await installed().up();
+  const url = `http://${await readPodAddress()}:8080/`;
+  await expect.poll(() => kubectl('exec', 'sender', '--', '/probe', 'fetch', url).catch(String), seldom).toContain('deadline exceeded');
+  await receiver.run(`grep -q NFQUEUE ${policyModules}`);
 });
 
 test('a cluster that declines encryption, on the same hosts, shows the marker to whoever listens', async () => {
