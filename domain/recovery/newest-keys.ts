@@ -73,7 +73,8 @@ export function decideKeys<Holder extends KeyHolder>(question: Question<Holder>)
   const recovered = dropsSsh ? { rotated, rotation } : ended && { rotated };
   const secrets = decideSecretsKey(question);
   const lost = [...renewed.map((name) => ROTATED_KEYS[name]), ...(secrets.isLost ? ['the key for Secrets'] : [])];
-  const isNewer = holders.some((other) => other.backup !== undefined && (other.ring?.changedAt ?? 0) < ring.changedAt);
+  const older = holders.filter((other) => (other.ring?.changedAt ?? 0) < ring.changedAt);
+  const isNewer = older.some((other) => other.backup !== undefined);
   return {
     holder,
     numbers: { ...secrets.numbers, ...defined({ rotateKeys: holder.numbers.rotateKeys }) },
@@ -83,6 +84,7 @@ export function decideKeys<Holder extends KeyHolder>(question: Question<Holder>)
     resetsMachines,
     reasons: [
       ...(isNewer ? [`keys were rotated after this backup: the cluster gets those of ${backup ? `backup ${backup}` : 'the store'}`] : []),
+      ...(older.length > 0 && !isNewer ? [`the store lacks the rotated keys, which are taken from backup ${backup}`] : []),
       ...(settles && fromNext.length > 0 ? ['a rotation was under way: only its new keys are trusted, so older kubeconfigs end'] : []),
       ...(lost.length > 0 ? [`keys were rotated, and the new ones are lost. Slipway makes others for ${lost.join(', ')}`] : []),
     ],

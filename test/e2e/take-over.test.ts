@@ -149,7 +149,7 @@ describe.each(opened)(
         expect(await installation.succeed(['plan', '-f', '-'], { stdin: manifest })).toContain('nothing to do');
         expect(await succeed('backup', 'verify', `cluster/${cluster}`)).toContain('all checksums correct');
         await installation.succeed(['apply', '-f', '-', '--yes'], { stdin: manifest.replace('secretsKey: 2', 'secretsKey: 3') });
-        expect(await succeed('rollout', 'history', `cluster/${cluster}`)).toContain('secretsKey: 2 → 3');
+        expect(await succeed('rollout', 'history', `cluster/${cluster}`)).toContain('secretsKey: 2 → "3, from seed 1"');
         expect(await machines(cluster)).toEqual(before);
       },
     );
