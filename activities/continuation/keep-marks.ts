@@ -19,8 +19,8 @@ const pauseMs = 1_000;
 
 /** Compares each cluster with the store once, as soon as it answers, and from then on keeps its mark up to date (ADR 52). */
 export function createMarkKeeper({ records, now, marks, serves, hold }: Deps) {
-  /** The clusters that were compared, by UID, each with the progress that its mark shows. */
-  let trusted = new ClusterCache<{ readonly marked?: string }>();
+  /** The clusters that were compared, by UID, each with the progress and the version that its mark shows. */
+  let trusted = new ClusterCache<{ readonly marked?: string; readonly version?: number }>();
   let since = now();
   const writing = new Set<string>();
   const load = async (uid: string) => records.load(uid).then((record) => record && stateOf(record));
@@ -46,9 +46,11 @@ export function createMarkKeeper({ records, now, marks, serves, hold }: Deps) {
     if (state?.allocation === undefined || state.phase === 'Provisioning' || !isInitialized(state) || !serves(state)) return false;
     await compare(uid);
     const marked = progressOf(state);
-    if (state.movedOn !== undefined || !isTrusted(state) || trusted.get(uid)?.marked === marked) return false;
+    const { marked: before, version = 0 } = trusted.get(uid) ?? {};
+    // A store that was put back under a running worker must not erase the mark that tells of newer keys.
+    if (state.movedOn !== undefined || !isTrusted(state) || before === marked || state.version < version) return false;
     await marks.write({ cluster: state.identity, allocation: state.allocation }, state);
-    trusted.set(uid, { marked });
+    trusted.set(uid, { marked, version: state.version });
     return true;
   };
 

@@ -151,7 +151,7 @@ test('a user who is removed loses the kubeconfigs that she has fetched, also tha
 
 /** Returns whether members of the groups "one" and "two", and the kubeconfig "blue", can read the Secrets of the tenant "blue". */
 async function readersOfBlue(): Promise<readonly boolean[]> {
-  const asks = ['one', 'two'].map((group) =>
+  const asks = ['oidc:one', 'oidc:two'].map((group) =>
     kubectl('admin', 'auth', 'can-i', 'get', 'secrets', '-n', 'blue', '--as=x', `--as-group=${group}`),
   );
   return [...(await Promise.all(asks)).map((answer) => answer === 'yes\n'), (await readsSecrets('blue', 'blue')) === 'yes'];
@@ -160,12 +160,12 @@ async function readersOfBlue(): Promise<readonly boolean[]> {
 test('what leaves a tenant or the manifest loses its access and keeps its data, also in a recovery from before that', async () => {
   const apply = async (...others: readonly (readonly string[])[]) =>
     installed().run(['apply', '-f', await manifest(undefined, others), '--yes']);
-  await apply(['blue', '--admin-group', 'one', '--admin-group', 'two']);
+  await apply(['blue', '--admin-group', 'oidc:one', '--admin-group', 'oidc:two']);
   await issue('blue', '--tenant', 'blue', '--user', 'bea');
   await kubectl('blue', 'create', 'secret', 'generic', 'data', '-n', 'blue');
   expect(await readersOfBlue()).toEqual([true, true, true]);
   const id = await backUp();
-  await apply(['blue', '--admin-group', 'two']);
+  await apply(['blue', '--admin-group', 'oidc:two']);
   expect(await readersOfBlue()).toEqual([false, true, true]);
   const { code, stdout, stderr } = await apply();
   note(stdout + stderr);
@@ -177,7 +177,7 @@ test('what leaves a tenant or the manifest loses its access and keeps its data, 
   expect(await readersOfBlue()).toEqual([false, false, false]);
   const left = await kubectl('admin', 'get', 'secrets,networkpolicies,resourcequotas', '-n', 'blue', '-o', 'name');
   expect(left).toBe('secret/data\nnetworkpolicy.networking.k8s.io/tenant\nresourcequota/tenant\n');
-  await apply(['blue', '--admin-group', 'one']);
+  await apply(['blue', '--admin-group', 'oidc:one']);
   expect(await readersOfBlue()).toEqual([true, false, false]);
 });
 
