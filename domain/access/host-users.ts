@@ -32,10 +32,11 @@ export function withUsersOf(earlier: DesiredCluster, newer: DesiredCluster): Des
   return canonicalHash(hostUsersOf(renewed)) === canonicalHash(hostUsersOf(earlier)) ? earlier : renewed;
 }
 
+/** Leaves out the password's reference, which differs from store to store. */
+const keyOf = ({ passwd, ...user }: BootstrapUser): string => canonicalHash([user, passwd !== undefined]);
+
 /** Returns the lines of a recovery's plan for the users whom `withUsersOf` has changed. */
 export function describeChangedUsers(earlier: DesiredCluster, renewed: DesiredCluster): readonly string[] {
-  // The same password has another reference in another store.
-  const keyOf = ({ passwd, ...user }: BootstrapUser): string => canonicalHash([user, passwd !== undefined]);
   const kept = new Set(hostUsersOf(renewed).map(keyOf));
   const names = new Set(hostUsersOf(earlier).flatMap((user) => (kept.has(keyOf(user)) ? [] : user.name)));
   return [...names].map((name) => `user ${name} of the Machines stays as in the newest manifest`);
