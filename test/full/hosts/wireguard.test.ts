@@ -168,6 +168,8 @@ test('NetworkPolicies hold for encrypted traffic, also on a host whose earlier r
   await kubectl('create', '-f', pathOf('policy.yaml'));
   await slipway('down');
   await installed().up();
+  // The sender's Node enforces the policy too, so only the use of the module shows that the receiver's does.
+  await expect.poll(() => receiver.run('cat /sys/module/xt_NFQUEUE/refcnt').then(Number), seldom).toBeGreaterThan(0);
   const url = `http://${await readPodAddress()}:8080/`;
   await expect.poll(() => kubectl('exec', 'sender', '--', '/probe', 'fetch', url).catch(String), seldom).toContain('deadline exceeded');
   await receiver.run(`grep -q NFQUEUE ${policyModules}`);
