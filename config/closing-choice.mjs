@@ -13,8 +13,8 @@ export function choiceFile(home, choice) {
 }
 
 /**
- * True if the server at `address` is this installation's, and lets everybody in although the owner has not chosen that. A demo leaves
- * such a server if it cannot download the closed one.
+ * True if the server at `address` is this installation's, and lets everybody in although the owner has not chosen that. The demo starts
+ * an open server if it cannot download temporal-server.
  * @param {string} home SLIPWAY_HOME
  * @param {string | undefined} address
  */

@@ -29,7 +29,7 @@ class InstallationOpenError extends FinalError {
 }
 
 /**
- * Refuses those activities before they begin, while the installation is open without its owner's choice. Every client's request passes
+ * Refuses the activities in `bringsHosts` while the installation is open without its owner's choice. Every client's request passes
  * here. The CLI answers the refusal by closing the installation.
  */
 export function closedOnly(

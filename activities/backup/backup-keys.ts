@@ -58,7 +58,7 @@ export function createBackupKeys({ store, box, now }: { readonly store: Store; r
     list,
     /** Returns the newest key, with which new backups are encrypted. Creates one if there is none, or if it was rotated out. */
     async ensureCurrent(): Promise<BackupKey> {
-      // Reads in this order, so that a key which a parallel caller has just made is not replaced.
+      // Counts the keys before it reads the newest. If another caller adds one in between, `newest` is that key, and none is made.
       const [retired, { length }, [newest]] = [await listRetired(store, 'backup'), await store.list(PREFIX), await list()];
       return newest === undefined || retired.has(newest.keyId) ? makeNext(length) : newest;
     },

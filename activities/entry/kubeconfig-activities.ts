@@ -178,8 +178,8 @@ export function createKubeconfigActivities(
     },
 
     /**
-     * Records the revocation of what a removed user has fetched, in all clusters. Returns, for each cluster that is still managed, those
-     * kubeconfigs, and the ones of earlier releases that the user may have and that stay valid.
+     * Revokes the kubeconfigs that a removed user has fetched, in all clusters. For each managed cluster, returns them, and also the
+     * kubeconfigs of earlier releases that may be this user's and stay valid.
      */
     async revokeKubeconfigsOf(removal: UserRemoval): Promise<readonly Fetched[]> {
       const all: Fetched[] = [];

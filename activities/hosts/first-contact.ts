@@ -16,7 +16,7 @@ type NewSystem = NewHostKeys & {
   readonly privateKey: string;
   readonly jump: Jump | undefined;
   readonly timeoutMs: number;
-  /** True for a cloud's machine, whose sshd then takes only keys. */
+  /** True if a provisioner has made the machine. Slipway then switches off passwords in its sshd. */
   readonly isOrdered?: true;
 };
 

@@ -15,8 +15,8 @@ export async function grantsOf(sets: readonly ResourceSet[] | undefined, reveal:
 }
 
 /**
- * Returns a function that reads what each specification of a cluster has granted, the present one last. The revisions of all releases
- * tell that, so nothing else is stored.
+ * Returns a function that lists the RBAC grants of a cluster's specifications, oldest first. It derives them from the stored revisions,
+ * and caches them by cluster.
  */
 export function createGrantHistory(deps: {
   readonly records: Pick<ClusterRecords, 'load' | 'listRevisions'>;

@@ -73,7 +73,7 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession, is
 
 /**
  * Stops the running worker, and keeps its variables for the next one.
- * @throws ConflictError if a worker of this command could not go on with its clusters
+ * @throws ConflictError if the next worker could not take over the running one's clusters
  */
 export async function stopForSuccessor(home: LocalHome): Promise<void> {
   const running = runningRecord(home, 'worker');

@@ -51,7 +51,7 @@ export function specificationHash(desired: DesiredCluster | undefined): string {
   return canonicalHash(desired && mapOwners(desired, (wanted) => ({ ...wanted, replicas: 0, rollout: { ...wanted.rollout, after: 0 } })));
 }
 
-/** True if the specification has this hash, or had it before Slipway gave it the firewall, or no hash is given. */
+/** True if `hash` is undefined or that of `desired`. A default firewall, which Slipway adds by itself, is no difference. */
 export function hasSpecification(desired: DesiredCluster | undefined, hash: string | undefined): boolean {
   if (hash === undefined || hash === specificationHash(desired)) return true;
   return (

@@ -49,7 +49,7 @@ export const limitsNetworks = (parameters: KnownParameters): boolean => networkP
 
 /** Returns the needed addresses that a pool's parameters do not admit. */
 export function findLockedOut(parameters: KnownParameters, needed: readonly NeededAddress[]): readonly NeededAddress[] {
-  // Slipway does not know the rules of further security groups.
+  // A group in `securityGroups` may admit any address, and Slipway does not read its rules.
   if (!limitsNetworks(parameters) || 'securityGroups' in parameters) return [];
   const networks = networkParameters.flatMap((key) => listOf(parameters[key]));
   // Hetzner's firewall does not cover the private network.

@@ -61,8 +61,8 @@ export type Host = {
 export type HostUse = { readonly cluster: Pick<ClusterIdentity, 'name' | 'uid'>; readonly role: MachineRole | 'load-balancer' };
 
 /**
- * Folders of a cluster's volumes on a host. While the cluster uses the host, those that may have files; afterwards those that do. Only that
- * cluster gets the host then, and its `heirs`: the UIDs of clusters that were recovered from its backups.
+ * Folders on a host that belong to the volumes of `cluster`. Once the cluster has left the host, only the folders with files are listed,
+ * and the host is given only to `cluster` or its `heirs`: the UIDs of clusters that were recovered from its backups.
  */
 export type VolumeFiles = { readonly cluster: HostUse['cluster']; readonly folders: readonly string[]; readonly heirs?: readonly string[] };
 

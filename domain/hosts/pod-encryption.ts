@@ -31,7 +31,7 @@ export function podTrafficOf({ desired: { podEncryption }, allocation, recovery 
   return allocation === undefined && recovery === undefined ? 'undecided' : 'private';
 }
 
-/** Returns why a cluster cannot get this specification. A Node that has used one backend of flannel keeps its link and routes. */
+/** Returns a refusal if `podEncryption` would switch an existing cluster, whose Nodes would keep the link of flannel's old backend. */
 export function checkPodEncryption(cluster: Cluster, { podEncryption }: DesiredCluster): string | undefined {
   const isEncrypted = podTrafficOf(cluster) === 'encrypted';
   if (cluster.allocation === undefined || podEncryption !== (isEncrypted ? 'off' : 'on')) return undefined;

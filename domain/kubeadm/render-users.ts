@@ -7,7 +7,7 @@ type OwnLogin = { readonly user: string; readonly key?: string };
 /**
  * Returns a script that gives a Machine the manifest's users as cloud-init does, and takes back each earlier grant that they lack. A file on
  * the Machine lists the grants as lines "USER KIND VALUE", so that whatever else a user has stays. Password hashes are in no process list.
- * @param earlier users that a release without that list may have set up. They count only if the Machine has no list yet.
+ * @param earlier users of former manifests. If the Machine has no file of grants yet, the script fills it with what it finds of them.
  */
 export function renderUsers(
   users: readonly BootstrapUser[],

@@ -34,8 +34,8 @@ export function listHostTurns(desired: DesiredCluster, steps: readonly Projected
 }
 
 /**
- * Predicts which hosts the new Machines get, by the rules that choose them later. If only a host that does not suit `podTraffic` is left
- * for a Machine, names that one, so that the plan can say why it is refused.
+ * Predicts which hosts the new Machines get, by the rules that choose them later. If no free host suits `podTraffic`, a Machine gets an
+ * unsuitable one, so that the plan can name that host in its refusal.
  */
 export function projectHosts(
   cluster: ClusterIdentity,

@@ -93,7 +93,7 @@ export function decideKeys<Holder extends KeyHolder>(question: Question<Holder>)
 
 function decideSecretsKey({ holders, retired, isOutdated }: Question<KeyHolder>) {
   const { numbers, secretsKey: fingerprint = '' } = newest(holders, ({ numbers: { secretsSeed, controlPlane } }) =>
-    // A seed without a key belongs to a cluster that has stopped to encrypt since.
+    // `secretsSeed` is set only after encryption was switched off, so it ranks above every key of that seed.
     secretsSeed === undefined ? (controlPlane.secretsKey ?? 0) : (secretsSeed + 1) * KEYS_PER_SEED - 1,
   );
   const { secretsSeed, controlPlane } = numbers;

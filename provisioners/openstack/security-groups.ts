@@ -136,7 +136,7 @@ async function attach(client: Client, group: string, machines: readonly { readon
   for (const { order } of machines) {
     const { name } = ofOrder({ order, tags: { ...tags, 'slipway-order': order } });
     for (const port of await findAll(client, 'port', { name })) {
-      // Client 6.0 cannot list ports by their group.
+      // Reads each port, because python-openstackclient 6.0 cannot filter `port list` by security group.
       const { security_group_ids: groups } = await client.read(
         z.object({ security_group_ids: z.array(z.string()) }),
         'port show',
