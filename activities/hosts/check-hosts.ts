@@ -11,9 +11,9 @@ import type { ReachFinding } from '../../domain/hosts/reach-between.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { HostPowerError } from './errors.ts';
 import { hostTarget } from './host-target.ts';
-import type { HostDeps } from './inventory.ts';
+import type { HostDeps, Inventory } from './inventory.ts';
 import { lookAtHost } from './look-at-host.ts';
-import { isOff, checkPower } from './power.ts';
+import { checkPower, readPower } from './power.ts';
 import type { testReachBetween } from './reach-between.ts';
 import { checkTunnel } from './tunnel.ts';
 import { lookForVolumeFiles } from './volume-files.ts';
@@ -70,7 +70,7 @@ export async function checkHosts(
           : [];
       const findings =
         'failure' in look
-          ? (await isResting(entry, look.failure, signal))
+          ? (await isResting(inventory, entry, look.failure, signal))
             ? withRest(entry.host)
             : [look.failure]
           : [...judgeHost({ ...entry, ...look, others }), ...between, ...ofTunnel, ...(await checkPower(entry.host, signal))];
@@ -88,12 +88,12 @@ export async function checkHosts(
 }
 
 /** True if a host is unused and powered off. This is not a failure, because Slipway powers the host on when a Machine needs it. */
-async function isResting({ host, claim }: HostEntry, { check }: HostFinding, signal: AbortSignal): Promise<boolean> {
+async function isResting(inventory: Inventory, { host, claim }: HostEntry, { check }: HostFinding, signal: AbortSignal): Promise<boolean> {
   if (claim !== undefined || check !== 'ssh') return false;
-  return isOff(host, signal).catch((error: unknown) => {
-    if (error instanceof HostPowerError) return false;
-    throw error;
+  const state = await readPower(inventory, host, signal).catch((error: unknown) => {
+    if (!(error instanceof HostPowerError)) throw error;
   });
+  return state === 'off';
 }
 
 /** Returns the findings for a host that is switched off: the failures of its last check, and a warning that it was not checked. */

@@ -41,7 +41,7 @@ export async function lookAtUsedHosts({ inventory, runner }: HostDeps, signal: A
       );
     }
     // Powers on only load balancer hosts. Remediation takes care of hosts that run a Machine.
-    if (found !== undefined && !isUnknown && !isMachine) await switchOnAgain(host, signal);
+    if (found !== undefined && !isUnknown && !isMachine) await switchOnAgain(inventory, host, signal);
   };
   for (let start = 0; start < used.length; start += sideBySide) await Promise.all(used.slice(start, start + sideBySide).map(look));
 }

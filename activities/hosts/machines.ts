@@ -18,7 +18,6 @@ import {
 } from '../../domain/hosts/install-script.ts';
 import { admitClusterScript } from '../../domain/hosts/machine-scripts.ts';
 import { importStagedScript, lookForStagedScript, receiveStagedScript } from '../../domain/hosts/stage-script.ts';
-import type { CommandRunner } from '../seams/command-runner.ts';
 import type { Machines, ObservedMachine } from '../seams/machines.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { OwnedByAnotherError } from '../docker/errors.ts';
@@ -29,7 +28,7 @@ import { cleanHost, cleanUnlessReused, whyNotToWipe } from './clean-host.ts';
 import { HostPowerError, NotInstalledBySlipwayError } from './errors.ts';
 import { findHostOf, requireHostOf } from './host-of-machine.ts';
 import type { HostDeps } from './inventory.ts';
-import { isOff } from './power.ts';
+import { readPower } from './power.ts';
 import { quarantineActor, quarantineFor, setQuarantine } from './quarantine.ts';
 import { restartHost, switchOn } from './restart-host.ts';
 import { answers, answerTimeoutMs, createRunOnHost, findArchitecture } from './run-on-host.ts';
@@ -131,7 +130,7 @@ export function createHostMachines(
           `host ${host.name} runs another Machine named ${machine}: its UID is ${claim.made.uid}, not ${machineUid}. Nothing was changed there.`,
         );
       }
-      await switchOn({ runner, now }, host, signal);
+      await switchOn(deps, host, signal);
       if (claim?.made === undefined && host.ordered === undefined) {
         // The host's last check may be months old.
         const refusal = await whyNotToWipe(runner, host, { was: await describeMachine(cluster, machine) }, signal);
@@ -257,12 +256,12 @@ export function createHostMachines(
       return (await inventory.list()).find(isWaiting)?.host.name;
     },
     async list(cluster, signal) {
-      return (await Promise.all((await inventory.listOf(cluster)).map((entry) => observe(runner, entry, signal)))).flat();
+      return (await Promise.all((await inventory.listOf(cluster)).map((entry) => observe(deps, entry, signal)))).flat();
     },
   };
 }
 
-async function observe(runner: CommandRunner, { host, claim }: HostEntry, signal: AbortSignal): Promise<readonly ObservedMachine[]> {
+async function observe(deps: HostDeps, { host, claim }: HostEntry, signal: AbortSignal): Promise<readonly ObservedMachine[]> {
   if (claim?.machine === undefined || claim.made === undefined) return [];
   const { uid, ...made } = claim.made;
   const { address, port, user, hostKey, facts } = host;
@@ -275,7 +274,7 @@ async function observe(runner: CommandRunner, { host, claim }: HostEntry, signal
       sshPort: port,
       ssh: { host: address, user, hostKey },
       ...defined({ runsSlipway: runsSlipway(facts) }),
-      ...(await lookAtState(runner, host, signal)),
+      ...(await lookAtState(deps, host, signal)),
     },
   ];
 }
@@ -284,11 +283,15 @@ async function observe(runner: CommandRunner, { host, claim }: HostEntry, signal
  * Returns whether a Machine's host runs. A timeout, a failing jump host or power command makes only this host's state unknown and does not throw, so
  * that the states of the other hosts are still reported.
  */
-async function lookAtState(runner: CommandRunner, host: Host, signal: AbortSignal): Promise<Pick<ObservedMachine, 'state' | 'unknown'>> {
+async function lookAtState(
+  { runner, inventory }: HostDeps,
+  host: Host,
+  signal: AbortSignal,
+): Promise<Pick<ObservedMachine, 'state' | 'unknown'>> {
   const silent = `host ${host.name} did not answer SSH within ${answerTimeoutMs / 1000} s`;
   try {
     if (await answers(runner, host, signal)) return { state: 'running' };
-    if (await isOff(host, signal)) return { state: 'stopped' };
+    if ((await readPower(inventory, host, signal)) === 'off') return { state: 'stopped' };
   } catch (error) {
     if (error instanceof SshJumpHostError) return { state: 'running', unknown: error.cause.problem };
     if (error instanceof HostPowerError) return { state: 'running', unknown: `${silent}; ${error.message}` };

@@ -60,7 +60,7 @@ async function tend({ inventory, runner, forgetNode, signal, warn }: Deps, { hos
     return warn('a host answers again, and stays in quarantine', { host: host.name, reason: failure.reason });
   }
   // If cleaning failed because the host is off, switches it on for the next attempt.
-  if (failure !== undefined) return switchOnAgain(host, signal);
+  if (failure !== undefined) return switchOnAgain(inventory, host, signal);
   await endQuarantine({ inventory, forgetNode }, host, signal);
   warn('a host answers again, was cleaned, and is free', { host: host.name });
 }

@@ -5,15 +5,37 @@ import type { Host } from '../../domain/hosts/host.ts';
 import { fail, warn, type HostFinding } from '../../domain/hosts/host-finding.ts';
 import { readPowerStatus } from '../../domain/hosts/power-status.ts';
 import { HostPowerError } from './errors.ts';
+import type { Inventory } from './inventory.ts';
+
+/** `gone`: the cloud has deleted the server. `unknown`: the answer is unclear, or the host is between two states. */
+export type PowerState = 'on' | 'off' | 'gone' | 'unknown';
 
 const timeoutMs = 30_000;
 
 /**
- * True only if the host's own status command says that it is off. A host that does not answer may be busy or
- * disconnected, but still running.
+ * Asks the host's status command or provisioner. Returns undefined if the host has neither. Only `off` and `gone` prove that nothing runs
+ * there: a host that does not answer may be busy or disconnected. @throws HostPowerError
  */
-export async function isOff(host: Host, signal: AbortSignal): Promise<boolean> {
-  return readPowerStatus(await runPower(host, 'status', signal)) === 'off';
+export async function readPower(_inventory: Inventory, host: Host, signal: AbortSignal): Promise<PowerState | undefined> {
+  return host.power?.status && readPowerStatus(await runPower(host, 'status', signal));
+}
+
+/**
+ * Switches a host on, or cuts its power without a shutdown. Succeeds if the host is in that state already. Only `readPower` proves the
+ * result. @throws HostPowerError, also if the host cannot be switched
+ */
+export async function setPower(inventory: Inventory, host: Host, to: 'on' | 'off', signal: AbortSignal): Promise<void> {
+  try {
+    await runPower(host, to, signal);
+  } catch (error) {
+    // Some commands fail if the host is in the wanted state already.
+    if ((await readPower(inventory, host, signal).catch(() => undefined)) !== to) throw error;
+  }
+}
+
+/** True if `setPower` has a way to switch the host to this state. */
+export async function canSetPower(_inventory: Inventory, host: Host, to: 'on' | 'off'): Promise<boolean> {
+  return host.power?.[to] !== undefined;
 }
 
 /** Tries the status command of a host that answers. */
@@ -30,18 +52,15 @@ export async function checkPower(host: Host, signal: AbortSignal): Promise<reado
   }
 }
 
-/**
- * Switches the host on if its status command says that it is off. Does nothing without a status command, or if a user
- * cordoned the host.
- */
-export async function switchOnAgain(host: Host, signal: AbortSignal): Promise<void> {
-  if (host.power?.status !== undefined && host.cordoned === undefined && (await isOff(host, signal))) await runPower(host, 'on', signal);
+/** Switches the host on if it is known to be off, unless a user has cordoned it. */
+export async function switchOnAgain(inventory: Inventory, host: Host, signal: AbortSignal): Promise<void> {
+  if (host.cordoned === undefined && (await readPower(inventory, host, signal)) === 'off') await setPower(inventory, host, 'on', signal);
 }
 
-/** Runs one of the host's power commands and returns its output. Does nothing if the host has none. @throws HostPowerError */
-export async function runPower({ name, power }: Host, what: keyof HostPower, signal: AbortSignal): Promise<string> {
+/** Runs one of the host's power commands and returns its output. @throws HostPowerError */
+async function runPower({ name, power }: Host, what: keyof HostPower, signal: AbortSignal): Promise<string> {
   const [program, ...args] = power?.[what] ?? [];
-  if (program === undefined) return '';
+  if (program === undefined) throw new HostPowerError(name, what, 'the host has no such command');
   const { stdout, stderr, problem } = await runProgram(program, args, { signal, timeoutMs });
   if (problem === undefined) return stdout.toString();
   // Names only the program, because the arguments may contain a password.

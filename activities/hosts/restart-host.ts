@@ -5,7 +5,7 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import { SshError, SshJumpHostError } from '../ssh/errors.ts';
 import { HostNotBackError, HostOutOfReachError, HostPowerError } from './errors.ts';
 import type { Inventory } from './inventory.ts';
-import { isOff, runPower } from './power.ts';
+import { canSetPower, readPower, setPower } from './power.ts';
 import { answers, createRunOnHost } from './run-on-host.ts';
 import { runsSlipway } from './own-host.ts';
 
@@ -18,14 +18,15 @@ type Deps = { readonly runner: Pick<CommandRunner, 'run'>; readonly inventory: I
 type Restart = { readonly host: Host; readonly since: number; readonly signal: AbortSignal; readonly keepsPower?: true };
 
 /** Switches the host on if it does not answer and has power commands, and waits until it answers. @throws HostPowerError */
-export async function switchOn({ runner, now }: Omit<Deps, 'inventory'>, host: Host, signal: AbortSignal): Promise<void> {
-  if (host.power === undefined || (await answers(runner, host, signal))) return;
+export async function switchOn({ runner, inventory, now }: Deps, host: Host, signal: AbortSignal): Promise<void> {
+  if (!(await canSetPower(inventory, host, 'on')) || (await answers(runner, host, signal))) return;
   const deadline = now() + bootTimeoutMs;
-  // If the host can report its power state, sends power-on only while it is off, because some power-on commands fail when repeated.
-  const tellsPower = host.power.status !== undefined;
-  if (!tellsPower) await runPower(host, 'on', signal);
+  let isSent = false;
   do {
-    if (tellsPower && (await isOff(host, signal))) await runPower(host, 'on', signal);
+    // Sends power-on once, or whenever the host reports that it is off, because some power-on commands fail when repeated.
+    const state = await readPower(inventory, host, signal);
+    if (state === 'off' || (state === undefined && !isSent)) await setPower(inventory, host, 'on', signal);
+    isSent = true;
     if (now() > deadline) throw new HostPowerError(host.name, 'on', `it does not answer ${bootTimeoutMs / 1000} s after the command`);
     await delay(pollMs, undefined, { signal });
   } while (!(await answers(runner, host, signal)));
@@ -41,10 +42,10 @@ export async function restartHost(deps: Deps, { host, since, signal, keepsPower 
   const isUp = await answers(runner, host, signal);
   if (!isUp && keepsPower !== true) {
     // Nobody would switch Slipway's own host on again.
-    if (host.power === undefined || runsSlipway(host.facts)) throw new HostOutOfReachError(host.name);
+    if (!(await canSetPower(inventory, host, 'on')) || runsSlipway(host.facts)) throw new HostOutOfReachError(host.name);
     // Skips the power-off if an earlier attempt did it, because each retry would otherwise interrupt the host's boot.
     if ((host.switchedOffAt ?? 0) <= since) {
-      await runPower(host, 'off', signal);
+      if (await canSetPower(inventory, host, 'off')) await setPower(inventory, host, 'off', signal);
       await inventory.update(host.name, (known) => ({ ...known, switchedOffAt: now() }));
     }
     return switchOn(deps, host, signal);
