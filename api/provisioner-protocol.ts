@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Version of the protocol between Slipway and provisioner programs. Within a version, Slipway only adds optional fields. */
+/** Version of the protocol between Slipway and provisioner programs. Within a version, Slipway only adds optional fields and requests. */
 export const PROVISIONER_API_VERSION = 'provisioner.slipway.dev/v1alpha1';
 
 const apiVersion = z.literal(PROVISIONER_API_VERSION);
@@ -62,6 +62,14 @@ export const provisionerRequestSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('DeleteRequest'), ...ofPool, order }),
   z.object({ kind: z.literal('ListRequest'), ...ofPool }),
   z.object({ kind: z.literal('CleanUpRequest'), ...ofPool, cluster, shared }),
+  z.object({
+    kind: z.literal('PowerRequest'),
+    ...ofPool,
+    shared,
+    order,
+    id: word.describe("The cloud's ID of the machine, from its CreateAnswer."),
+    action: z.enum(['read', 'off', 'on']).describe('`read` changes nothing. `off` cuts the power, without a shutdown.'),
+  }),
 ]);
 
 /** Schemas of a provisioner's answers, keyed by the kind of request. */
@@ -99,6 +107,13 @@ export const provisionerAnswerSchemas = {
     machines: z.array(z.object({ order, id: word, createdAt: z.iso.datetime({ offset: true }), address: address.optional() })),
   }),
   CleanUpRequest: z.object({ apiVersion, kind: z.literal('CleanUpAnswer') }),
+  PowerRequest: z.object({
+    apiVersion,
+    kind: z.literal('PowerAnswer'),
+    state: z
+      .enum(['on', 'off', 'gone', 'unknown'])
+      .describe("The machine's state after the action. Answer `off` and `gone` only with proof, because its Pods then start elsewhere."),
+  }),
 };
 
 /** Schema of a provisioner's answer when the cloud has no capacity or quota left for a PrepareRequest or CreateRequest. */

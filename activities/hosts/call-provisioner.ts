@@ -48,9 +48,11 @@ export async function callProvisioner(
   throw fail(`gave an answer that is not valid (${issues.join('; ')})`);
 }
 
+export const isBuiltIn = (command: string): boolean => /^slipway-(?:hetzner|libvirt|openstack|proxmox)$/.test(command);
+
 /** Returns the command line of a provisioner. Slipway's own provisioners are run by their file paths, so they need not be on PATH. */
 function findProgram(command: string): readonly string[] {
-  const folder = ['hetzner', 'libvirt', 'openstack', 'proxmox'].find((name) => command === `slipway-${name}`);
-  if (folder === undefined) return [command];
+  if (!isBuiltIn(command)) return [command];
+  const folder = command.slice('slipway-'.length);
   return [process.execPath, fileURLToPath(new URL(`../../provisioners/${folder}/main${extname(import.meta.url)}`, import.meta.url))];
 }

@@ -6,7 +6,7 @@ import { writeSeconds } from '../../api/validation/durations.ts';
 import type { PoolTask } from '../../domain/hosts/decide-orders.ts';
 import { renderUserData } from '../../domain/hosts/first-contact.ts';
 import { removalOf } from '../../domain/hosts/host-state.ts';
-import { judgeListing } from '../../domain/hosts/judge-listing.ts';
+import { judgeListing, knownMachines } from '../../domain/hosts/judge-listing.ts';
 import { preparationHash, removalOrder } from '../../domain/hosts/order.ts';
 import type { Order, PoolState, PoolUse, FailedCall } from '../../domain/hosts/order.ts';
 import { maskParameters } from '../../domain/secrets/given-secrets.ts';
@@ -15,6 +15,7 @@ import type { Inventory } from './inventory.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import { admitMachine } from './admit-machine.ts';
 import { callProvisioner } from './call-provisioner.ts';
+import { powerOfOrder } from './cloud-power.ts';
 import { BlindPoolError, ProvisionerError } from './pool-errors.ts';
 import { about, findRunning, listOfCluster, listOfPool } from './see-machines.ts';
 import { admitting } from '../../domain/hosts/cloud-access.ts';
@@ -77,7 +78,8 @@ export async function compareWithCloud(context: PoolContext): Promise<string> {
     // Only a machine that existed throughout the listing must be in it.
     const lasting = state.orders.filter(({ id }) => after.orders.some((order) => order.id === id && order.machine !== undefined));
     const [blindness] = judgeListing({ ...after, savedAt: state.savedAt, orders: lasting }, machines, now()).reasons;
-    if (blindness !== undefined) throw new BlindPoolError(blindness);
+    if (blindness !== undefined && !(await areGone(knownMachines({ ...after, orders: lasting }), context)))
+      throw new BlindPoolError(blindness);
     const known = new Set([...state.orders, ...after.orders].map(({ id }) => id));
     const listed = new Set(machines.map(({ order }) => order));
     await inventory.pools.saveListing(pool.name, {
@@ -98,6 +100,21 @@ export async function compareWithCloud(context: PoolContext): Promise<string> {
     });
     throw error;
   }
+}
+
+/** True if the provisioner proves of each of these machines that it is deleted, which explains a listing without them. */
+async function areGone(orders: readonly Order[], context: PoolContext): Promise<boolean> {
+  for (const order of orders) {
+    const state = await powerOfOrder(
+      context.inventory,
+      context,
+      order,
+    )?.('read', context.signal).catch((error: unknown) => {
+      if (!(error instanceof ProvisionerError)) throw error;
+    });
+    if (state !== 'gone') return false;
+  }
+  return true;
 }
 
 /** Lists again if the last listing has found none of the pool's machines. @throws BlindPoolError */

@@ -17,6 +17,7 @@ import { CommandFailedError } from '../ssh/command-errors.ts';
 import { SshError, SshJumpHostError } from '../ssh/errors.ts';
 import { HostImageError } from './errors.ts';
 import type { HostDeps } from './inventory.ts';
+import { canSetPower } from './power.ts';
 import { restartHost } from './restart-host.ts';
 import { createRunOnHost } from './run-on-host.ts';
 
@@ -62,13 +63,13 @@ async function bootOnce(deps: Deps, on: OnHost, { image, bootId, until }: Extrac
   return booted;
 }
 
-/** Ends a trial boot by a reboot. A silent host is power-cycled if it has power commands; otherwise its own timer reboots it. */
+/** Ends a trial boot by a reboot. A silent host is power-cycled if it can be; otherwise its own timer reboots it. */
 async function leaveTrial(deps: Deps, on: OnHost, timeoutMs: number): Promise<void> {
   const { host, signal } = on;
   const found = await glance(deps, on);
   if (found?.isTrial === false) return;
   if (found !== undefined) await createRunOnHost(deps.runner)(host, 'restarting', restartScript, { signal, timeoutMs: lookTimeoutMs });
-  else if (host.power?.off !== undefined) await restartHost(deps, { host, since: deps.now(), signal });
+  else if (await canSetPower(deps.inventory, host, 'off')) await restartHost(deps, { host, since: deps.now(), signal });
   // After a cancel, the whole trial may be left, and then the boot of the former image.
   const until = deps.now() + 2 * timeoutMs + trialGraceSeconds * 1000;
   if ((await waitFor(deps, on, until, ({ isTrial }) => !isTrial)) !== undefined) return;

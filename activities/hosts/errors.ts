@@ -72,12 +72,24 @@ export class HostDiskFullError extends FinalError {
   }
 }
 
-/** One of the host's power commands failed. */
+/** One of the host's power commands failed, or its provisioner's PowerRequest. */
 export class HostPowerError extends Error {
   override readonly name = 'HostPowerError';
 
-  constructor(host: string, command: 'on' | 'off' | 'status', reason: string) {
-    super(`host ${host}: its power command "${command}" did not work: ${reason}. Try it by hand, on the worker's host.`);
+  constructor(host: string, command: 'on' | 'off' | 'status', reason: string, by: 'command' | 'provisioner' = 'command') {
+    super(
+      by === 'command'
+        ? `host ${host}: its power command "${command}" did not work: ${reason}. Try it by hand, on the worker's host.`
+        : `host ${host}: ${command === 'status' ? 'reading its power' : `switching it ${command}`} did not work: ${reason.replace(/\.$/, '')}. Look at its server in the cloud.`,
+    );
+  }
+}
+
+export class HostGoneError extends FinalError {
+  override readonly name = 'HostGoneError';
+
+  constructor(host: string) {
+    super(`host ${host} cannot be switched on, because its server was deleted in the cloud. Nothing was changed. Replace its Machine.`);
   }
 }
 

@@ -19,7 +19,7 @@ const sideBySide = 50;
 
 /**
  * Records outages that the cluster health check cannot see: a host in use that does not answer over SSH, or one stopped load balancer host
- * out of several. Also powers on load balancer hosts that are off, unless they are cordoned or have no power commands, and gives a Machine's host
+ * out of several. Also powers on load balancer hosts that are off, unless they are cordoned or cannot be switched, and gives a Machine's host
  * its cluster's key back.
  */
 export async function lookAtUsedHosts({ inventory, runner }: HostDeps, signal: AbortSignal, now = Date.now): Promise<void> {

@@ -28,8 +28,8 @@ import { cleanHost, cleanUnlessReused, whyNotToWipe } from './clean-host.ts';
 import { HostPowerError, NotInstalledBySlipwayError } from './errors.ts';
 import { findHostOf, requireHostOf } from './host-of-machine.ts';
 import type { HostDeps } from './inventory.ts';
-import { readPower } from './power.ts';
 import { quarantineActor, quarantineFor, setQuarantine } from './quarantine.ts';
+import { createRecentPower } from './recent-power.ts';
 import { restartHost, switchOn } from './restart-host.ts';
 import { answers, answerTimeoutMs, createRunOnHost, findArchitecture } from './run-on-host.ts';
 import type { HostSoftware, SoftwareFile } from './software.ts';
@@ -65,6 +65,7 @@ export function createHostMachines(
   const { inventory, runner, software, now } = deps;
 
   const [runOn, deliver] = [createRunOnHost(runner), createSoftwareSpreader(deps)];
+  const power = createRecentPower(inventory, now);
 
   const describeMachine = async (cluster: ClusterIdentity, machine: string): Promise<FormerMachine> => ({
     cluster,
@@ -221,6 +222,7 @@ export function createHostMachines(
     async restart({ cluster, machine, since, keepsPower }, signal) {
       const entry = await findHostOf(inventory, cluster, machine);
       if (entry === undefined) return;
+      power.forget(entry.host);
       await restartHost({ runner, inventory, now }, { host: entry.host, since, signal, ...defined({ keepsPower }) });
     },
     async delete({ cluster, machine, machineUid, madeAgain, isDiscarded }, signal) {
@@ -256,12 +258,14 @@ export function createHostMachines(
       return (await inventory.list()).find(isWaiting)?.host.name;
     },
     async list(cluster, signal) {
-      return (await Promise.all((await inventory.listOf(cluster)).map((entry) => observe(deps, entry, signal)))).flat();
+      return (await Promise.all((await inventory.listOf(cluster)).map((entry) => observe({ runner, power }, entry, signal)))).flat();
     },
   };
 }
 
-async function observe(deps: HostDeps, { host, claim }: HostEntry, signal: AbortSignal): Promise<readonly ObservedMachine[]> {
+type Observer = Pick<HostDeps, 'runner'> & { readonly power: ReturnType<typeof createRecentPower> };
+
+async function observe(deps: Observer, { host, claim }: HostEntry, signal: AbortSignal): Promise<readonly ObservedMachine[]> {
   if (claim?.machine === undefined || claim.made === undefined) return [];
   const { uid, ...made } = claim.made;
   const { address, port, user, hostKey, facts } = host;
@@ -280,18 +284,22 @@ async function observe(deps: HostDeps, { host, claim }: HostEntry, signal: Abort
 }
 
 /**
- * Returns whether a Machine's host runs. A timeout, a failing jump host or power command makes only this host's state unknown and does not throw, so
+ * Returns whether a Machine's host runs. A timeout, a failing jump host, power command or provisioner makes only this host's state unknown and does not throw, so
  * that the states of the other hosts are still reported.
  */
 async function lookAtState(
-  { runner, inventory }: HostDeps,
+  { runner, power }: Observer,
   host: Host,
   signal: AbortSignal,
 ): Promise<Pick<ObservedMachine, 'state' | 'unknown'>> {
   const silent = `host ${host.name} did not answer SSH within ${answerTimeoutMs / 1000} s`;
   try {
-    if (await answers(runner, host, signal)) return { state: 'running' };
-    if ((await readPower(inventory, host, signal)) === 'off') return { state: 'stopped' };
+    if (await answers(runner, host, signal)) {
+      power.forget(host);
+      return { state: 'running' };
+    }
+    const state = await power.read(host, signal);
+    if (state === 'off' || state === 'gone') return { state: state === 'off' ? 'stopped' : 'absent' };
   } catch (error) {
     if (error instanceof SshJumpHostError) return { state: 'running', unknown: error.cause.problem };
     if (error instanceof HostPowerError) return { state: 'running', unknown: `${silent}; ${error.message}` };

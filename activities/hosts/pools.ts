@@ -136,6 +136,13 @@ export function createPools({ store, box, now, onSaved }: Deps) {
     },
     remove: (name: string): Promise<void> => deleteAll(`pools/${name}/`),
     saveListing: (pool: string, listing: PoolListing): Promise<void> => put('poolListing', `pools/${pool}/listing.json`, listing),
+    /** Makes the pool's workflow list its machines at once, unless its last listing has failed or misses this order's machine already. */
+    async expireListing(pool: string, order: string): Promise<void> {
+      const key = `pools/${pool}/listing.json`;
+      const listing = await get('poolListing', key).catch(ifDamaged(undefined));
+      if (listing === undefined || listing.failure !== undefined || listing.missing.includes(order)) return;
+      await put('poolListing', key, { ...listing, at: 0 });
+    },
     noteSeen: (pool: string, seen: NonNullable<PoolState['seen']>): Promise<void> => put('poolSeen', `pools/${pool}/seen.json`, seen),
     async noteGone(pool: string, orders: readonly string[], savedAt?: number): Promise<void> {
       const before = await get('poolGone', goneKey(pool));

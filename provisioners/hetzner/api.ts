@@ -56,7 +56,7 @@ export type Api = ReturnType<typeof connect>;
 
 export function connect(endpoint: string, token: string) {
   /** Sends a request, and repeats it while the project is out of requests or the resource is locked. */
-  async function send(method: string, path: string, body?: object) {
+  async function send(method: string, path: string, body?: object, mayLack = method === 'DELETE') {
     const what = `${method} ${path.split('?')[0]}`;
     const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
     for (let pause = POLL_MS; ; pause = Math.min(2 * pause, 30_000)) {
@@ -68,7 +68,7 @@ export function connect(endpoint: string, token: string) {
       }).catch((error: unknown) => Promise.reject(new Error(`${what}: ${endpoint} does not answer: ${String(error)}`)));
       const value: unknown = response.statusCode === 204 ? {} : await response.body.json().catch(() => undefined);
       const answer = check(answerSchema, value, `${what}: the answer with status ${response.statusCode} is not Hetzner's`);
-      if (answer.error === undefined || (method === 'DELETE' && answer.error.code === 'not_found')) return answer;
+      if (answer.error === undefined || (mayLack && answer.error.code === 'not_found')) return answer;
       if (!PASSING.includes(answer.error.code)) throw toError(what, answer.error);
       // Slipway shows this line if the request exceeds its timeout.
       process.stderr.write(`${what}: ${answer.error.message}\n`);
@@ -102,6 +102,13 @@ export function connect(endpoint: string, token: string) {
   return {
     list,
     change,
+    /** Returns undefined if the token's project has no resource with this ID. */
+    async find(collection: 'servers' | 'networks', id: string): Promise<Resource | undefined> {
+      const answer = await send('GET', `/${collection}/${encodeURIComponent(id)}`, undefined, true);
+      return answer.error === undefined
+        ? check(resourceSchema, answer[collection.slice(0, -1)], `${collection}/${id} is not valid`)
+        : undefined;
+    },
     /** Returns the resource with these labels, and makes it if there is none. Names are unique, so a repeated request makes no second one. */
     async ensure(collection: Collection, labels: Labels, fields: { readonly name: string } & Record<string, unknown>): Promise<Resource> {
       if ((await list(collection, labels)).length === 0) await change('POST', `/${collection}`, { labels, ...fields });

@@ -1,9 +1,11 @@
 /** slipway-hetzner: reads one request of the provisioner protocol, and serves it with the API of Hetzner Cloud. */
 import { PROVISIONER_API_VERSION, type ProvisionerRequest } from '../../api/provisioner-protocol.ts';
+import { servePower } from '../serve-power.ts';
 import { check, requireVariable, serveRequest } from '../serve-request.ts';
 import { connect, type Api } from './api.ts';
 import { cleanUpCluster, prepareCluster, requireAddress, ROLE_LABEL, sharedSchema } from './cluster.ts';
 import { parametersSchema } from './parameters.ts';
+import { readServer } from './power.ts';
 
 const USAGE = `slipway-hetzner takes no arguments. It reads one JSON request of ${PROVISIONER_API_VERSION} from standard input.
 Name it as the provisioner of an SSHHostPool.`;
@@ -50,6 +52,8 @@ async function serve(request: ProvisionerRequest): Promise<object> {
     case 'CleanUpRequest':
       await cleanUpCluster(api, request.tags);
       return { kind: 'CleanUpAnswer' };
+    case 'PowerRequest':
+      return servePower(request, () => readServer(api, request));
   }
 }
 

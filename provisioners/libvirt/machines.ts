@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ProvisionerAnswer, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
 import { writeSecretFile } from '../secret-file.ts';
+import { hasTags } from '../serve-power.ts';
 import { Refused } from '../serve-request.ts';
 import { parseDomain, renderDomain, unescapeXml, type Domain, type MachineRecord } from './domain-xml.ts';
 import type { LibvirtParameters } from './parameters.ts';
@@ -13,8 +14,10 @@ type Machine = Domain & { readonly record: MachineRecord };
 
 const POLL_MS = 3_000;
 
+export const volumesOf = (order: string) => ({ disk: `${order}.qcow2`, seed: `${order}-seed.iso` });
+
 /** Reads all domains one after the other, because each call is an SSH connection, and sshd refuses many at once. */
-async function readDomains(virsh: Virsh): Promise<readonly Domain[]> {
+export async function readDomains(virsh: Virsh): Promise<readonly Domain[]> {
   const list = async (): Promise<readonly string[]> => (await virsh('list', { all: true, uuid: true })).match(/\S+/g) ?? [];
   const domains: Domain[] = [];
   for (const uuid of await list()) {
@@ -29,9 +32,7 @@ async function readDomains(virsh: Virsh): Promise<readonly Domain[]> {
 }
 
 function withTags(domains: readonly Domain[], tags: Tags): readonly Machine[] {
-  return domains.flatMap(({ record, ...domain }) =>
-    record !== undefined && Object.entries(tags).every(([name, value]) => record.tags[name] === value) ? [{ ...domain, record }] : [],
-  );
+  return domains.flatMap(({ record, ...domain }) => (record !== undefined && hasTags(record.tags, tags) ? [{ ...domain, record }] : []));
 }
 
 export async function listMachines(virsh: Virsh, tags: Tags): Promise<ProvisionerAnswer<'ListRequest'>['machines']> {
@@ -56,7 +57,7 @@ export async function createMachine(
   const seed = await makeSeed(request);
   if (found === undefined) {
     const { order: name, tags } = request;
-    const record = { tags, createdAt: new Date().toISOString(), storagePool: pool.name, disk: `${name}.qcow2`, seed: `${name}-seed.iso` };
+    const record = { tags, createdAt: new Date().toISOString(), storagePool: pool.name, ...volumesOf(name) };
     const taken = (await listVolumes(virsh, record))[0];
     if (taken !== undefined) throw new Error(`the storage pool ${pool.name} already has a volume ${taken}. Nothing was changed.`);
     await virsh('define', { file: writeSecretFile(renderDomain({ name, folder: pool.folder, record }, parameters)) });
@@ -154,7 +155,10 @@ export async function deleteMachine(virsh: Virsh, tags: Tags): Promise<void> {
 }
 
 /** Returns those of a machine's volumes that exist. */
-async function listVolumes(virsh: Virsh, { storagePool: pool, disk, seed }: MachineRecord): Promise<readonly string[]> {
+export async function listVolumes(
+  virsh: Virsh,
+  { storagePool: pool, disk, seed }: Pick<MachineRecord, 'storagePool' | 'disk' | 'seed'>,
+): Promise<readonly string[]> {
   const rows = (await virsh('vol-list', { pool })).split('\n').map((row) => row.trim());
   return [disk, seed].filter((name) => rows.some((row) => row.startsWith(`${name} `)));
 }

@@ -1,9 +1,11 @@
 /** slipway-libvirt: reads one request of the provisioner protocol, and serves it with virsh. */
 import { PROVISIONER_API_VERSION, type ProvisionerRequest } from '../../api/provisioner-protocol.ts';
+import { servePower } from '../serve-power.ts';
 import { check, serveRequest } from '../serve-request.ts';
 import { createMachine, deleteMachine, listMachines } from './machines.ts';
 import { parametersSchema } from './parameters.ts';
 import { connect } from './virsh.ts';
+import { readMachine } from './power.ts';
 
 const USAGE = `slipway-libvirt takes no arguments. It reads one JSON request of ${PROVISIONER_API_VERSION} from standard input.
 Name it as the provisioner of an SSHHostPool.`;
@@ -29,6 +31,8 @@ async function serve(request: ProvisionerRequest): Promise<object> {
       return { kind: 'DeleteAnswer' };
     case 'CleanUpRequest':
       return { kind: 'CleanUpAnswer' };
+    case 'PowerRequest':
+      return servePower(request, () => readMachine(virsh, request));
   }
 }
 

@@ -4,6 +4,7 @@ import type { OpenStackParameters } from '../../api/openstack-parameters.ts';
 import { openStackProviderID } from '../../api/provider-name.ts';
 import type { ProvisionerAnswer, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
 import { writeSecretFile } from '../secret-file.ts';
+import { hasTags } from '../serve-power.ts';
 import { findAll, POLL_MS, remove, select, toError, withID, type Client, type Flags } from './client.ts';
 import { sharedSchema } from './cluster.ts';
 import { ensureFloatingIP, ensurePort, findFloatingIPs, ofOrder, ofPart, type Owner } from './ownership.ts';
@@ -23,7 +24,7 @@ async function findServers(client: Client, { tags }: Pick<ProvisionerRequest, 't
   const limit = client.version.startsWith('6.0.') ? -1 : undefined;
   const flags = { 'no-name-lookup': true, limit, column: ['ID', 'Status', 'Created At', 'Properties'] };
   const all = await client.read(servers, 'server list', flags);
-  return all.filter(({ Properties }) => Object.entries(tags).every(([name, value]) => Properties?.[name] === value));
+  return all.filter(({ Properties }) => hasTags(Properties, tags));
 }
 
 export async function listMachines(client: Client, request: Request<'ListRequest'>): Promise<ProvisionerAnswer<'ListRequest'>['machines']> {

@@ -2,11 +2,13 @@
 import { OPENSTACK_PROGRAM, openStackParametersSchema } from '../../api/openstack-parameters.ts';
 import { PROVISIONER_API_VERSION, type ProvisionerRequest } from '../../api/provisioner-protocol.ts';
 import { exemptThisHost } from '../../config/proxy.mjs';
+import { servePower } from '../serve-power.ts';
 import { check, serveRequest } from '../serve-request.ts';
 import { createClient } from './client.ts';
 import { cleanUp, prepare } from './cluster.ts';
 import { prepareEnvironment } from './credentials.ts';
 import { createMachine, deleteMachine, listMachines } from './machines.ts';
+import { readServer } from './power.ts';
 
 const USAGE = `${OPENSTACK_PROGRAM} takes no arguments. It reads one JSON request of ${PROVISIONER_API_VERSION} from standard input.
 Name it as the provisioner of an SSHHostPool, or apply a manifest with an OpenStackCluster.`;
@@ -29,6 +31,8 @@ async function serve(request: ProvisionerRequest): Promise<object> {
     case 'CleanUpRequest':
       await cleanUp(client, request);
       return { kind: 'CleanUpAnswer' };
+    case 'PowerRequest':
+      return servePower(request, () => readServer(client, request));
   }
 }
 

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { ProvisionerAnswer, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
 import { makeSeed } from '../seed.ts';
 import { POLL_MS, type Api } from './api.ts';
-import type { ProxmoxParameters } from './parameters.ts';
+import { imageStorageSchema, type ProxmoxParameters } from './parameters.ts';
 import { listResources, listSlots, macOf, placeMachine, readTag, withTags, type CreateRequest, type Resource } from './place.ts';
 
 type Tags = ProvisionerRequest['tags'];
@@ -21,7 +21,7 @@ const interfacesSchema = z.object({
   ),
 });
 
-const pathOf = ({ node, vmid }: Resource): string => `/nodes/${node}/qemu/${vmid}`;
+export const pathOf = ({ node, vmid }: Resource): string => `/nodes/${node}/qemu/${vmid}`;
 const seedName = (order: string): string => `slipway-${order}.iso`;
 
 export async function listMachines(api: Api, tags: Tags): Promise<ProvisionerAnswer<'ListRequest'>['machines']> {
@@ -117,16 +117,28 @@ async function waitForAddress(api: Api, machine: Resource, mac: string): Promise
 }
 
 /** Destroys a machine last, so that a repeated request still finds its seed. */
-export async function deleteMachine(api: Api, tags: Tags): Promise<void> {
-  for (const machine of withTags(await listResources(api), tags)) {
+export async function deleteMachine(
+  api: Api,
+  { order, tags, parameters }: Extract<ProvisionerRequest, { kind: 'DeleteRequest' }>,
+): Promise<void> {
+  const resources = await listResources(api);
+  if (!resources.some((each) => readTag(each, 'slipway-order') === order)) {
+    // A machine that a person has deleted leaves its seed. A node without that storage cannot have it.
+    const seed = `${imageStorageSchema.safeParse(parameters['imageStorage']).data}:iso/${seedName(order)}`;
+    for (const { type, node, status } of resources)
+      if (type === 'node' && status === 'online') await deleteSeed(api, node, seed, () => false);
+  }
+  for (const machine of withTags(resources, tags)) {
     if (await settle(api, machine)) await api.change('POST', `${pathOf(machine)}/status/stop`);
     const { scsi1, description } = await api.get(`${pathOf(machine)}/config`, configSchema);
     const name = seedName(readTag(machine, 'slipway-order') ?? '');
     const seed = [scsi1?.split(',')[0], description?.trim()].find((volume) => volume?.endsWith(`:iso/${name}`));
-    const storage = `/nodes/${machine.node}/storage/${seed?.split(':')[0]}`;
-    if (seed !== undefined && (await hasVolume(api, storage, seed))) {
-      await api.change('DELETE', `${storage}/content/${encodeURIComponent(seed)}`);
-    }
+    if (seed !== undefined) await deleteSeed(api, machine.node, seed);
     await api.change('DELETE', pathOf(machine), { purge: 1, 'destroy-unreferenced-disks': 1 });
   }
+}
+
+async function deleteSeed(api: Api, node: string, seed: string, ifUnreadable?: () => false): Promise<void> {
+  const storage = `/nodes/${node}/storage/${seed.split(':')[0]}`;
+  if (await hasVolume(api, storage, seed).catch(ifUnreadable)) await api.change('DELETE', `${storage}/content/${encodeURIComponent(seed)}`);
 }

@@ -1,9 +1,11 @@
 /** slipway-proxmox: reads one request of the provisioner protocol, and serves it with the API of Proxmox VE. */
 import { PROVISIONER_API_VERSION, type ProvisionerRequest } from '../../api/provisioner-protocol.ts';
+import { servePower } from '../serve-power.ts';
 import { check, requireVariable, serveRequest } from '../serve-request.ts';
 import { connect } from './api.ts';
 import { createMachine, deleteMachine, listMachines } from './machines.ts';
 import { parametersSchema, serverSchema } from './parameters.ts';
+import { readMachine } from './power.ts';
 
 const USAGE = `slipway-proxmox takes no arguments. It reads one JSON request of ${PROVISIONER_API_VERSION} from standard input.
 Name it as the provisioner of an SSHHostPool.`;
@@ -27,10 +29,12 @@ async function serve(request: ProvisionerRequest): Promise<object> {
     case 'ListRequest':
       return { kind: 'ListAnswer', machines: await listMachines(api, request.tags) };
     case 'DeleteRequest':
-      await deleteMachine(api, request.tags);
+      await deleteMachine(api, request);
       return { kind: 'DeleteAnswer' };
     case 'CleanUpRequest':
       return { kind: 'CleanUpAnswer' };
+    case 'PowerRequest':
+      return servePower(request, () => readMachine(api, request));
   }
 }
 

@@ -26,6 +26,8 @@ export const serverSchema = z.object({
 });
 
 /** The parameters of slipway-proxmox. docs/proxmox.md explains each. */
+export const imageStorageSchema = name.default('local');
+
 export const parametersSchema = z
   .strictObject({
     ...serverSchema.shape,
@@ -33,7 +35,7 @@ export const parametersSchema = z
     imageChecksum: z.hash('sha256').or(z.hash('sha512')).optional(),
     nodes: z.array(name).min(1).optional(),
     storage: name.default('local-lvm'),
-    imageStorage: name.default('local'),
+    imageStorage: imageStorageSchema,
     bridge: name.default('vmbr0'),
     vlan: z.int().min(1).max(4094).optional(),
     addresses: range.optional(),

@@ -22,7 +22,7 @@ export function askProvisioner(program: { readonly command: string; readonly env
     const tags = {
       'slipway-installation': 'test',
       'slipway-pool': pool,
-      ...(kind === 'ListRequest' || kind === 'DeleteRequest' ? {} : { 'slipway-cluster': TEST_CLUSTER.uid }),
+      ...(['ListRequest', 'DeleteRequest', 'PowerRequest'].includes(kind) ? {} : { 'slipway-cluster': TEST_CLUSTER.uid }),
       ...(fields.order === undefined ? {} : { 'slipway-order': fields.order }),
     };
     const usual = { cluster: TEST_CLUSTER, shared: {}, role: 'worker', userData: USER_DATA };
@@ -55,6 +55,9 @@ export function askProvisioner(program: { readonly command: string; readonly env
   const schemas: { readonly [K in Kind]: { readonly parse: (value: unknown) => ProvisionerAnswer<K> } } = provisionerAnswerSchemas;
   return {
     start,
+    /** Sends a PowerRequest for the machine of a CreateAnswer, and returns its state. */
+    power: async (action: 'read' | 'on' | 'off', fields: Fields) =>
+      schemas.PowerRequest.parse(await start('PowerRequest', { action, ...fields }).answer()).state,
     ask: async <K extends Kind>(kind: K, fields?: Fields): Promise<ProvisionerAnswer<K>> => {
       const answer = await start(kind, fields).answer();
       if (provisionerRefusalSchema.safeParse(answer).success) throw new Error(`refused: ${JSON.stringify(answer)}`);

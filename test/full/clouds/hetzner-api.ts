@@ -6,9 +6,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { actionOf, fieldsOf, locations } from './hetzner-forms.ts';
-import { noGuests, Rejected, serve, type Asked, type Guests, type Reply } from './stand-in.ts';
+import { noGuests, Rejected, serve, type Asked, type CloudConsole, type Guests, type Reply } from './stand-in.ts';
 
 export const token = 'canary'.padEnd(64, '0');
+/** Further tokens: of an empty project, and of the same project without the right to write. */
+export const [otherToken, readingToken] = ['other'.padEnd(64, '0'), 'reading'.padEnd(64, '0')];
 
 const cidr = z.union([z.cidrv4(), z.cidrv6()]).refine((text) => {
   const [address, family] = [ipaddr.parseCIDR(text)[0], text.includes(':') ? ipaddr.IPv6 : ipaddr.IPv4];
@@ -42,6 +44,8 @@ export type Stored = z.output<typeof bodySchema> & {
   readonly id: number;
   readonly created: string;
   locked?: boolean;
+  /** Of a server that was switched. */
+  status?: string;
   address?: string;
   privateAddress?: string;
   isReady?: boolean;
@@ -151,6 +155,31 @@ export async function startHetzner({ guests = noGuests, balancerAddress }: { gue
     return { status: 201, value: { actions: [act('set_firewall_rules', firewall, set)] } };
   }
 
+  async function setPower(server: Stored, to: 'off' | 'running'): Promise<void> {
+    await (to === 'off' ? guests.kill : guests.startAgain)?.(server.name);
+    Object.assign(server, { status: to, isReady: false });
+  }
+
+  function switchServer(server: Stored, action: string | undefined): Reply {
+    if (action !== 'poweroff' && action !== 'poweron') throw reject(404, 'not_found', 'not found');
+    if (server.locked === true) throw reject(423, 'locked', 'an action is running');
+    const [command, during, to] =
+      action === 'poweroff' ? (['stop_server', 'stopping', 'off'] as const) : (['start_server', 'starting', 'running'] as const);
+    server.status = during;
+    return { status: 201, value: { action: act(command, server, () => setPower(server, to)) } };
+  }
+
+  function findServer(name: string): Stored {
+    const server = list('servers').find((each) => each.name === name);
+    if (server === undefined) throw new Error(`the stand-in has no server ${name}`);
+    return server;
+  }
+
+  const byHand: CloudConsole = {
+    cutPower: (name) => setPower(findServer(name), 'off'),
+    deleteServer: (name) => guests.remove(name).then(() => void all.delete(findServer(name))),
+  };
+
   function remove(stored: Stored): Reply {
     if (stored.locked === true) throw reject(423, 'locked', 'an action is running');
     const isUsed = ({ networks, network, firewalls }: Stored) =>
@@ -168,10 +197,12 @@ export async function startHetzner({ guests = noGuests, balancerAddress }: { gue
   }
 
   function answer({ method, url: { pathname, searchParams: query }, headers, body }: Asked): Reply {
-    if (headers.authorization !== `Bearer ${token}`) throw reject(401, 'unauthorized', 'unable to authenticate');
+    const given = [token, otherToken, readingToken].find((each) => headers.authorization === `Bearer ${each}`);
+    if (given === undefined) throw reject(401, 'unauthorized', 'unable to authenticate');
+    if (given !== token && method !== 'GET') throw reject(403, 'forbidden', 'insufficient permissions');
     if (limits.requests < 1) throw reject(429, 'rate_limit_exceeded', 'limit of 3600 requests per hour reached');
     limits.requests--;
-    const [, , collection = '', id] = pathname.split('/');
+    const [, , collection = '', id, , verb] = pathname.split('/');
     if (collection === 'locations') return page(collection, locations, query, 25);
     if (collection === 'actions' && id === undefined) {
       return page(
@@ -188,17 +219,21 @@ export async function startHetzner({ guests = noGuests, balancerAddress }: { gue
         body,
       );
     }
-    if (method === 'POST') return create(collection, body);
-    const found = list(collection, query.get('label_selector') ?? '').filter(({ name }) => name === (query.get('name') ?? name));
+    if (method === 'POST' && id === undefined) return create(collection, body);
+    const found = (given === otherToken ? [] : list(collection, query.get('label_selector') ?? '')).filter(
+      ({ name }) => name === (query.get('name') ?? name),
+    );
     if (id === undefined) return page(collection, found.map(fieldsOf), query, limits.perPage);
     const stored = found.find((each) => String(each.id) === id);
     if (stored === undefined) throw reject(404, 'not_found', 'not found');
+    if (method === 'POST') return switchServer(stored, collection === 'servers' ? verb : undefined);
     return method === 'DELETE' ? remove(stored) : { status: 200, value: { [collection.slice(0, -1)]: fieldsOf(stored) } };
   }
 
   const api = await serve(createServer(), answer);
   return {
     ...api,
+    ...byHand,
     limits,
     list,
     env: { HCLOUD_ENDPOINT: `http://127.0.0.1:${api.port}/v1`, HCLOUD_TOKEN: token },

@@ -20,7 +20,7 @@ export function fieldsOf(stored: Stored): object {
   const own: Record<string, object> = {
     servers: {
       ...paid,
-      status: stored.address === undefined ? 'initializing' : 'running',
+      status: stored.status ?? (stored.address === undefined ? 'initializing' : 'running'),
       locked: stored.locked ?? false,
       public_net: { floating_ips: [], ipv4: { ip, blocked: false, dns_ptr: '' }, ipv6: null },
       server_type: { ...type, ...size, name: stored['server_type'] },

@@ -5,7 +5,7 @@ import { describe, expect, test, type TestContext } from 'vitest';
 import { scratchOfFile } from '../../scratch.ts';
 import { askProvisioner } from '../ask-provisioner.ts';
 import { judgeHetzner } from './descriptions.ts';
-import { startHetzner } from './hetzner-api.ts';
+import { otherToken, readingToken, startHetzner } from './hetzner-api.ts';
 import type { Exchange } from './stand-in.ts';
 
 const command = join(import.meta.dirname, '../../../provisioners/slipway-hetzner.mjs');
@@ -110,6 +110,35 @@ describe.concurrent('slipway-hetzner', () => {
     await expect(ask('PrepareRequest', { parameters: { location: 'moon' } })).rejects.toThrow('Use one of nbg1, fsn1');
     const stranger = askProvisioner({ command, env: { ...env, HCLOUD_TOKEN: 'wrong' }, parameters: {} });
     await expect(stranger.ask('ListRequest')).rejects.toThrow('unauthorized');
+  });
+
+  test('it reads a server in one request, and switches it only if it is in another state', async (context) => {
+    const { cloud, env, ask, power, shared } = await prepare(context);
+    const a = { order: 'a', shared, id: (await ask('CreateRequest', { order: 'a', shared })).id };
+    const before = cloud.exchanges.length;
+    expect([await power('read', a), cloud.exchanges.length - before]).toEqual(['on', 1]);
+    const reader = askProvisioner({ command, env: { ...env, HCLOUD_TOKEN: readingToken }, parameters: {} });
+    await expect(reader.power('off', a)).rejects.toThrow('forbidden');
+    expect([await power('off', a), await power('off', a), await power('on', a), await power('on', a)]).toEqual(['off', 'off', 'on', 'on']);
+    const sent = cloud.exchanges.slice(before).filter(({ status }) => status === 201);
+    expect(sent.map(({ url }) => url.pathname.split('/').at(-1))).toEqual(['poweroff', 'poweron']);
+    Object.assign(cloud.list('servers')[0] ?? {}, { status: 'stopping' });
+    expect(await power('read', a)).toBe('unknown');
+    await cloud.cutPower('a');
+    expect(await power('read', a)).toBe('off');
+  });
+
+  test("a server is gone only for a token of its project, and is not switched without its order's labels", async (context) => {
+    const { cloud, env, ask, power, shared } = await prepare(context);
+    const a = { order: 'a', shared, id: (await ask('CreateRequest', { order: 'a', shared })).id };
+    const stranger = askProvisioner({ command, env: { ...env, HCLOUD_TOKEN: otherToken }, parameters: {} });
+    await expect(stranger.power('read', a)).rejects.toThrow('may be of another project');
+    await expect(power('off', { ...a, order: 'b' })).rejects.toThrow('lacks the tags of order b');
+    expect(await power('read', a)).toBe('on');
+    Object.assign(cloud.list('servers')[0] ?? {}, { labels: {} });
+    await expect(power('read', a)).rejects.toThrow('lacks the tags of order a');
+    await cloud.deleteServer('a');
+    expect([await power('read', a), await power('off', a), await power('on', a)]).toEqual(['gone', 'gone', 'gone']);
   });
 });
 

@@ -2,7 +2,6 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
-import { docker } from '../../e2e/harness/docker.ts';
 import type { Installation } from '../../e2e/harness/installation.ts';
 import { getNodes, isReady, kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { loseInstallation } from '../../e2e/harness/lose-installation.ts';
@@ -14,13 +13,14 @@ import { findCutOffPods } from '../hosts/pod-traffic.ts';
 type Cloud = {
   readonly env: Readonly<Record<string, string>>;
   readonly listEverything: () => readonly string[];
+  readonly deleteServer: (name: string) => Promise<void>;
   /** Flags of `generate cluster`. */
   readonly flags: readonly string[];
   readonly paidFor?: string;
 };
 
 /** Takes a generated cluster through its life in a cloud. */
-export async function liveInCloud(first: Installation, { env, listEverything, flags, paidFor = '' }: Cloud): Promise<void> {
+export async function liveInCloud(first: Installation, { env, listEverything, deleteServer, flags, paidFor = '' }: Cloud): Promise<void> {
   const [cluster, file] = [first.clusterName('cloud'), join(first.home.root, 'cluster.yaml')];
   async function generate(version: string, workers: number): Promise<void> {
     const manifest = await first.succeed(['generate', 'cluster', cluster, ...flags, '--kubernetes-version', version]);
@@ -53,8 +53,9 @@ export async function liveInCloud(first: Installation, { env, listEverything, fl
   const listWorkers = async () => (await getNodes(kubectl)).filter((node) => node.metadata.name.includes('-md-0-') && isReady(node));
   const [broken] = await listWorkers();
   const server = (await first.succeed(['ssh', broken?.metadata.name ?? '', '--', 'cat', '/etc/hostname'])).trim();
-  await docker.getContainer(server).remove({ force: true, v: true });
-  await expect.poll(listEverything, { timeout: 20 * 60_000 }).not.toContainEqual(expect.stringContaining(server));
+  await deleteServer(server);
+  await expect.poll(() => first.succeed(['host', 'list']), { timeout: 4 * 60_000, interval: 3000 }).not.toContain(server);
+  expect(listEverything()).not.toContainEqual(expect.stringContaining(server));
   await expect.poll(listWorkers, { timeout: 5 * 60_000, interval: 3000 }).toHaveLength(1);
   note('the worker is remediated');
 

@@ -3,12 +3,13 @@ import { hash, X509Certificate } from 'node:crypto';
 import { createServer } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { noGuests, Rejected, serve, type Asked, type Guests } from './stand-in.ts';
+import { noGuests, Rejected, serve, type Asked, type CloudConsole, type Guests } from './stand-in.ts';
 
 export const token = 'slipway@pve!prod=canary-0000-0000';
 
 type Fields = Record<string, string>;
-type Machine = { readonly node: string; readonly vmid: number; config: Fields; lock?: string; address?: string };
+/** `ha` is the state in which HA keeps the machine. `address` is set from its first start on. */
+type Machine = { node: string; readonly vmid: number; config: Fields; lock?: string; address?: string; isOff?: boolean; ha?: string };
 type Task = { readonly upid: string; readonly node: string; readonly type: string; readonly id: string; exitstatus?: string };
 
 const reject = (reason: string, status = 500) => new Rejected({ status, reason, value: { data: null } });
@@ -29,7 +30,8 @@ export async function startProxmox({ guests = noGuests }: { guests?: Guests } = 
   /** Contents by node and volume, as in "pve1 local:iso/a.iso". */
   const volumes = new Map<string, Buffer>();
   const tasks: Task[] = [];
-  const limits = { isStorageFull: false };
+  /** `hidden`: the IDs of machines on which the token has no rights. */
+  const limits = { isStorageFull: false, offline: new Set<string>(), hidden: new Set<number>() };
 
   /** Starts a task. Those of one virtual machine exclude each other. */
   function start(node: string, type: string, id: string | number, work: () => unknown): string {
@@ -46,16 +48,28 @@ export async function startProxmox({ guests = noGuests }: { guests?: Guests } = 
   }
 
   const describeTask = (task: Task) => ({ ...task, pid: 1, pstart: 1, starttime: 1, user: 'slipway@pve' });
-  const statusOf = ({ address }: Machine): string => (address === undefined ? 'stopped' : 'running');
+  const statusOf = ({ address, isOff }: Machine): string => (address === undefined || isOff === true ? 'stopped' : 'running');
   const seedOf = ({ node, config }: Machine): Buffer | undefined => volumes.get(`${node} ${config['scsi1']?.split(',')[0]}`);
 
   function listResources(): readonly object[] {
-    const ofMachines = [...machines.values()].map((machine) => {
-      const { node, vmid, lock, config } = machine;
-      const maxmem = Number(config['memory'] ?? 0) * 2 ** 20;
-      return { id: `qemu/${vmid}`, type: 'qemu', node, vmid, lock, maxmem, status: statusOf(machine), tags: config['tags'] };
-    });
-    return [...nodes.map((node) => ({ id: `node/${node}`, type: 'node', node, status: 'online', maxmem: 16 * GIB })), ...ofMachines];
+    const ofMachines = [...machines.values()]
+      .filter(({ vmid }) => !limits.hidden.has(vmid))
+      .map((machine) => {
+        const { node, vmid, lock, config } = machine;
+        const status = limits.offline.has(node) ? 'unknown' : statusOf(machine);
+        const maxmem = Number(config['memory'] ?? 0) * 2 ** 20;
+        return { id: `qemu/${vmid}`, type: 'qemu', node, vmid, lock, maxmem, status, tags: config['tags'] };
+      });
+    return [
+      ...nodes.map((node) => ({
+        id: `node/${node}`,
+        type: 'node',
+        node,
+        status: limits.offline.has(node) ? 'offline' : 'online',
+        maxmem: 16 * GIB,
+      })),
+      ...ofMachines,
+    ];
   }
 
   /** The ID is taken at once, and the configuration is written when the task ends. */
@@ -73,31 +87,67 @@ export async function startProxmox({ guests = noGuests }: { guests?: Guests } = 
       if (request === 'GET config') {
         return { digest, name: config['name'], scsi0: config['scsi0'], scsi1: config['scsi1'], description: config['description'] };
       }
-      if (request === 'GET status/current') return { vmid, status: statusOf(machine), ha: { managed: 0 } };
-      if (machine.address === undefined) throw reject('QEMU guest agent is not running');
+      if (request === 'GET status/current') {
+        return {
+          vmid,
+          status: statusOf(machine),
+          lock: machine.lock,
+          ha: { managed: Number(machine.ha !== undefined), state: machine.ha },
+        };
+      }
+      if (statusOf(machine) === 'stopped') throw reject('QEMU guest agent is not running');
       const mac = /virtio=([^,]+)/.exec(config['net0'] ?? '')?.[1];
       const addresses = ['fe80::1', machine.address].map((address) => ({ 'ip-address': address }));
       return { result: [{ 'ip-addresses': [{ 'ip-address': '127.0.0.1' }] }, { 'hardware-address': mac, 'ip-addresses': addresses }] };
     }
     if (machine.lock !== undefined) throw reject(`VM is locked (${machine.lock})`);
     if ((expected ?? digest) !== digest) throw reject('checksum mismatch (file change by other user?)');
-    const name = config['name'] ?? '';
     const work: Record<string, readonly [string, () => unknown]> = {
       'POST config': ['qmconfig', () => configure(machine, fields)],
       'PUT resize': ['resize', () => (config['scsi0'] = config['scsi0']?.replace(/size=\w+/, `size=${fields['size']}`) ?? '')],
-      // Only the test in QEMU reads the seed as a file system.
-      'POST status/start': [
-        'qmstart',
-        async () =>
-          Object.assign(machine, await guests.start(name, /#cloud-config\n\{"ssh_keys.*\n/.exec(String(seedOf(machine)))?.[0] ?? '')),
-      ],
-      'POST status/stop': ['qmstop', () => guests.remove(name).then(() => delete machine.address)],
-      'DELETE ': ['qmdestroy', () => (machine.address === undefined ? machines.delete(vmid) : Promise.reject(new Error('VM is running')))],
+      'POST status/start': machine.ha === undefined ? ['qmstart', () => boot(machine)] : ['hastart', () => askHa(machine, 'started')],
+      'POST status/stop': machine.ha === undefined ? ['qmstop', () => kill(machine)] : ['hastop', () => askHa(machine, 'stopped')],
+      'DELETE ': ['qmdestroy', () => (statusOf(machine) === 'stopped' ? destroy(machine) : Promise.reject(new Error('VM is running')))],
     };
     const [type, run] = work[request] ?? [];
     if (type === undefined || run === undefined) throw reject('not implemented', 501);
     return start(node, type, vmid, run);
   }
+
+  async function boot(machine: Machine): Promise<void> {
+    if (statusOf(machine) === 'running') throw new Error(`VM ${machine.vmid} already running`);
+    const name = machine.config['name'] ?? '';
+    // Only the test in QEMU reads the seed as a file system.
+    const userData = /#cloud-config\n\{"ssh_keys.*\n/.exec(String(seedOf(machine)))?.[0] ?? '';
+    Object.assign(machine, await (machine.address === undefined ? guests.start(name, userData) : guests.startAgain?.(name)), {
+      isOff: false,
+    });
+  }
+
+  async function kill(machine: Machine): Promise<void> {
+    if (statusOf(machine) === 'running') await guests.kill?.(machine.config['name'] ?? '');
+    machine.isOff = true;
+  }
+
+  async function destroy({ vmid, address, config }: Machine): Promise<void> {
+    if (address !== undefined) await guests.remove(config['name'] ?? '');
+    machines.delete(vmid);
+  }
+
+  /** The task of a request to HA ends before HA acts. */
+  function askHa(machine: Machine, to: 'started' | 'stopped'): void {
+    void delay(1500)
+      .then(() => (to === 'started' ? boot(machine) : kill(machine)))
+      .then(() => (machine.ha = to));
+  }
+
+  function findMachine(name: string): Machine {
+    const machine = machines.values().find(({ config }) => config['name'] === name);
+    if (machine === undefined) throw new Error(`the stand-in has no machine ${name}`);
+    return machine;
+  }
+
+  const byHand: CloudConsole = { cutPower: (name) => kill(findMachine(name)), deleteServer: (name) => destroy(findMachine(name)) };
 
   function configure(machine: Machine, fields: Fields): void {
     const needed = [/import-from=([^,]+)/.exec(fields['scsi0'] ?? '')?.[1], fields['scsi1']?.split(',')[0]];
@@ -131,6 +181,12 @@ export async function startProxmox({ guests = noGuests }: { guests?: Guests } = 
     if (asked.headers['transfer-encoding'] !== undefined) throw reject('chunked transfer encoding not supported', 501);
     const [, , , top, node = '', kind, id = '', ...rest] = asked.url.pathname.split('/');
     if (top === 'cluster') return listResources();
+    if (top === 'access') {
+      const path = asked.url.searchParams.get('path') ?? '';
+      return { [path]: limits.hidden.has(Number(path.split('/')[2])) ? {} : { 'VM.Audit': 1, 'VM.PowerMgmt': 1 } };
+    }
+    if (limits.offline.has(node)) throw reject('No route to host', 595);
+    if (kind === 'qemu' && limits.hidden.has(Number(id))) throw reject(`Permission check failed (/vms/${id}, VM.Audit)`, 403);
     const [form, request] = [await readFields(asked), `${asked.method} ${rest.join('/')}`];
     if (kind === 'storage') return onStorage(node, id, request, form);
     const fields = Object.fromEntries([...form].map(([name, value]) => [name, nameOf(value)]));
@@ -150,6 +206,8 @@ export async function startProxmox({ guests = noGuests }: { guests?: Guests } = 
   const api = await serve(createServer({ key: pem, cert: pem }), async (asked) => ({ status: 200, value: { data: await answer(asked) } }));
   return {
     ...api,
+    ...byHand,
+    findMachine,
     limits,
     machines,
     seedOf,

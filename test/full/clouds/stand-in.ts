@@ -8,11 +8,20 @@ import { z } from 'zod';
 /** Runs the machines of a stand-in. `start` returns a machine's address, and that in the private network if there is one. */
 export type Guests = {
   readonly start: (name: string, userData: string) => Promise<{ readonly address: string; readonly privateAddress?: string }>;
+  /** Ends a machine's processes at once, and keeps its disk and addresses. */
+  readonly kill?: (name: string) => Promise<void>;
+  readonly startAgain?: (name: string) => Promise<void>;
   readonly remove: (name: string) => Promise<void>;
 };
 
 /** Machines that only have an address, to which nothing is sent. */
 export const noGuests: Guests = { start: async () => ({ address: '127.0.0.9' }), remove: async () => undefined };
+
+/** What a test does to a stand-in's server behind Slipway's back. A server has the name of its host. */
+export type CloudConsole = {
+  readonly cutPower: (name: string) => Promise<void>;
+  readonly deleteServer: (name: string) => Promise<void>;
+};
 
 export type Asked = {
   readonly method: string;

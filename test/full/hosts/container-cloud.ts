@@ -7,6 +7,7 @@ import { createEngineLimits } from '../../../activities/docker/engine-limits.ts'
 import { versions } from '../../../api/versions.mjs';
 import { docker } from '../../e2e/harness/docker.ts';
 import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
+import { createNetwork } from './test-hosts.ts';
 
 const network = `provisioner-${randomBytes(3).toString('hex')}`;
 export const image = `slipway/base:${versions.debian}`;
@@ -20,7 +21,7 @@ export const gateway = async (): Promise<string> => (await docker.getNetwork(net
 
 /** Gives the provisioner a Docker network for the tests of a file, and removes it with its containers afterwards. */
 export function useContainerCloud(): void {
-  beforeAll(async () => void (await docker.createNetwork({ Name: network, Labels: { [ownerLabel]: describeOwner() } })));
+  beforeAll(async () => void (await createNetwork({ Name: network, Labels: { [ownerLabel]: describeOwner() } })));
   afterAll(async () => {
     await Promise.all((await containers()).map((name) => docker.getContainer(name).remove({ force: true, v: true })));
     await docker.getNetwork(network).remove();

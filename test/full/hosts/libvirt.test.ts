@@ -52,6 +52,31 @@ virsh vol-create-as default data.qcow2 1M`);
     await hypervisor.run('virsh undefine mine; virsh vol-delete --pool default data.qcow2');
   });
 
+  test('switches a domain, also a paused or saved one, and calls it gone only if its disk is gone and the pool has another', async () => {
+    const { power } = program();
+    const define = (order: string) => {
+      const tags = { 'slipway-installation': 'test', 'slipway-pool': 'cloud', 'slipway-order': order };
+      const record = JSON.stringify({ tags, createdAt: '', storagePool: 'default', disk: `${order}.qcow2`, seed: '' });
+      const metadata = `<metadata><slipway:machine xmlns:slipway="https://slipway.dev/libvirt/v1">${record}</slipway:machine></metadata>`;
+      const xml = `<domain type="qemu"><name>${order}</name>${metadata}<memory>32768</memory><os><type>hvm</type></os></domain>`;
+      return hypervisor.run(`echo '${xml}' | virsh --quiet define /dev/stdin; virsh domuuid ${order}`);
+    };
+    const a = { order: 'a', id: (await define('a')).trim() };
+    await expect(power('on', { ...a, order: 'b' })).rejects.toThrow('lacks the tags of order b');
+    expect([await power('read', a), await power('on', a), await power('on', a)]).toEqual(['off', 'on', 'on']);
+    await hypervisor.run('virsh suspend a');
+    expect([await power('read', a), await power('off', a), await power('on', a)]).toEqual(['on', 'off', 'on']);
+    await hypervisor.run('virsh managedsave a');
+    expect([await power('read', a), await power('off', a)]).toEqual(['unknown', 'off']);
+    await hypervisor.run('virsh undefine a; virsh vol-create-as default a.qcow2 1M');
+    await expect(power('read', a)).rejects.toThrow('may be of another hypervisor');
+    await define('b');
+    await expect(power('read', a)).rejects.toThrow('its disk a.qcow2 is left');
+    await hypervisor.run('virsh vol-delete --pool default a.qcow2');
+    expect(await power('read', a)).toBe('gone');
+    await hypervisor.run('virsh undefine b');
+  });
+
   test('makes one machine with the pinned host key on a bridge, although a request is killed, then lists and deletes it', async () => {
     const { ask, start } = program();
     const hostKey = createSshKey('first');

@@ -30,7 +30,7 @@ export type TestHosts = {
 };
 
 /** Docker fixes a container's address only in a subnet that was asked for. So a first network finds a free one, and a second asks for it. */
-async function createNetwork(options: Docker.NetworkCreateOptions): Promise<{ network: Docker.Network; gateway: string }> {
+export async function createNetwork(options: Docker.NetworkCreateOptions): Promise<{ network: Docker.Network; gateway: string }> {
   const first = await docker.createNetwork(options);
   const { Subnet = '', Gateway = '' } = (await first.inspect()).IPAM?.Config?.[0] ?? {};
   await first.remove();

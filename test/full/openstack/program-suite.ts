@@ -5,6 +5,7 @@ import { stringify } from 'yaml';
 import { z } from 'zod';
 import type { ProvisionerAnswer } from '../../../api/provisioner-protocol.ts';
 import { readCloud } from '../../../api/read/clouds-yaml.ts';
+import { withID } from '../../../provisioners/openstack/client.ts';
 import { scratchOfFile } from '../../scratch.ts';
 import { askProvisioner, USER_DATA } from '../ask-provisioner.ts';
 import { startCloud, type Cloud } from './cloud.ts';
@@ -197,6 +198,30 @@ export function testProgram(client: ClientRelease): void {
     const { machines } = await program.ask('ListRequest');
     expect(machines.map((machine) => machine.order).toSorted()).toEqual(['balancer', 'first', 'second']);
     expect(await listResources(cloud, 'floatingips')).toHaveLength(4);
+  });
+
+  test('the OpenStack provisioner switches a server, also a frozen one, and calls it gone only when Nova has released its port', async () => {
+    const { id } = await program.ask('CreateRequest', order('switched'));
+    const { power } = program;
+    const server = order('switched', { id });
+    await expect(power('off', order('first', { id }))).rejects.toThrow('lacks the tags of order first');
+    expect([await power('read', server), await power('off', server), await power('on', server)]).toEqual(['on', 'off', 'on']);
+    await cloud.ask('nova', `/servers/${id}/action`, { suspend: null });
+    await expect.poll(() => findServer('switched'), often).toMatchObject({ status: 'SUSPENDED' });
+    expect([await power('read', server), await power('off', server)]).toEqual(['unknown', 'off']);
+    const { auth } = z.object({ auth: z.object({ auth_url: z.string() }) }).parse(readCloud(cloud.cloudsYaml, 'test').cloud);
+    const roles = z.object({ roles: z.tuple([withID]) }).parse(await cloud.ask('keystone', '/roles?name=member')).roles;
+    const { project } = z
+      .object({ project: withID })
+      .parse(await cloud.ask('keystone', '/projects', { project: { name: 'other', domain_id: 'default' } }));
+    const { users } = z.object({ users: z.tuple([withID]) }).parse(await cloud.ask('keystone', '/users?name=demo'));
+    await cloud.ask('keystone', `/projects/${project.id}/users/${users[0].id}/roles/${roles[0].id}`, undefined, 'PUT');
+    const ofOther = { auth: { ...auth, ...password, project_name: 'other', default_domain: 'default' } };
+    await expect(withClouds(stringify({ clouds: { test: ofOther } })).power('read', server)).rejects.toThrow('may be of another project');
+    await cloud.ask('nova', `/servers/${id}`, undefined, 'DELETE');
+    await expect.poll(() => findServer('switched'), often).toBeUndefined();
+    expect(await power('read', server)).toBe('gone');
+    await program.ask('DeleteRequest', { order: 'switched' });
   });
 
   test('the OpenStack provisioner gives a server further ports and disks, and deletes them with it', async () => {
