@@ -64,8 +64,12 @@ function page(collection: string, items: readonly object[], query: URLSearchPara
   return { status: 200, value: { [collection]: items.slice((number - 1) * perPage, number * perPage), meta: { pagination } } };
 }
 
-/** Starts a stand-in of Hetzner Cloud's API. Its load balancers are TCP proxies on `balancerAddress`. */
-export async function startHetzner({ guests = noGuests, balancerAddress }: { guests?: Guests; balancerAddress?: string } = {}) {
+/** Load balancers are TCP proxies on `balancerAddress`. With `isInstant`, an action has ended when its request is answered. */
+type Options = { readonly guests?: Guests; readonly balancerAddress?: string; readonly isInstant?: boolean };
+
+/** Starts a stand-in of Hetzner Cloud's API. */
+export async function startHetzner({ guests = noGuests, balancerAddress, isInstant = false }: Options = {}) {
+  let acting = Promise.resolve();
   const all = new Set<Stored>();
   const actions: ReturnType<typeof actionOf>[] = [];
   /** `requests` is the number that is left; one comes back each second. `failure` ends the next action of a server or firewall. */
@@ -81,13 +85,13 @@ export async function startHetzner({ guests = noGuests, balancerAddress }: { gue
       Object.assign(action, { status: error === null ? 'success' : 'error', error, progress: 100, finished: new Date().toISOString() });
       stored.locked = false;
     };
-    void delay(1000)
+    acting = delay(isInstant ? 0 : 1000)
       .then(work)
       .then(
         () => end(null),
         (error: unknown) => end({ code: String(Object(error).message), message: 'the action failed' }),
       );
-    return { ...action };
+    return isInstant ? action : { ...action };
   }
 
   async function boot(server: Stored): Promise<void> {
@@ -230,7 +234,11 @@ export async function startHetzner({ guests = noGuests, balancerAddress }: { gue
     return method === 'DELETE' ? remove(stored) : { status: 200, value: { [collection.slice(0, -1)]: fieldsOf(stored) } };
   }
 
-  const api = await serve(createServer(), answer);
+  const api = await serve(createServer(), async (asked) => {
+    const reply = answer(asked);
+    if (isInstant) await acting;
+    return reply;
+  });
   return {
     ...api,
     ...byHand,

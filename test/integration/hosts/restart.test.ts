@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { createHostMachines } from '../../../activities/hosts/machines.ts';
+import { setPower } from '../../../activities/hosts/power.ts';
 import { restartHost } from '../../../activities/hosts/restart-host.ts';
 import type { CommandResult, CommandRunner } from '../../../activities/seams/command-runner.ts';
 import { SshConnectionLostError } from '../../../activities/ssh/errors.ts';
@@ -123,4 +124,13 @@ test('if a host\'s power status is "off" after the off command, the on command i
   const restart = await unreachable({ power: { off: note('off'), on: note('on'), status: ['echo', 'off'] } });
   await expect(restart(racingClock())).rejects.toMatchObject(notAnswering);
   expect(await read()).toMatch(/^off\n(on\n)+$/);
+});
+
+test('switching a host succeeds if its command fails because the host is in that state, and fails without a command', async () => {
+  const { inventory } = await openInventory();
+  const cut = (power: NonNullable<Host['power']>) =>
+    setPower(inventory, createHost('rack-1', { power }), 'off', AbortSignal.timeout(20_000));
+  await cut({ on: ['true'], off: ['false'], status: ['echo', 'off'] });
+  await expect(cut({ on: ['true'], off: ['false'], status: ['echo', 'on'] })).rejects.toThrow('false ended with status 1');
+  await expect(cut({ on: ['true'] })).rejects.toThrow('the host has no such command');
 });
