@@ -78,8 +78,9 @@ export async function compareWithCloud(context: PoolContext): Promise<string> {
     // Only a machine that existed throughout the listing must be in it.
     const lasting = state.orders.filter(({ id }) => after.orders.some((order) => order.id === id && order.machine !== undefined));
     const [blindness] = judgeListing({ ...after, savedAt: state.savedAt, orders: lasting }, machines, now()).reasons;
-    if (blindness !== undefined && !(await areGone(knownMachines({ ...after, orders: lasting }), context)))
+    if (blindness !== undefined && !(await areGone(knownMachines({ ...after, orders: lasting }), context))) {
       throw new BlindPoolError(blindness);
+    }
     const known = new Set([...state.orders, ...after.orders].map(({ id }) => id));
     const listed = new Set(machines.map(({ order }) => order));
     await inventory.pools.saveListing(pool.name, {

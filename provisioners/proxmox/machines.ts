@@ -125,8 +125,9 @@ export async function deleteMachine(
   if (!resources.some((each) => readTag(each, 'slipway-order') === order)) {
     // A machine that a person has deleted leaves its seed. A node without that storage cannot have it.
     const seed = `${imageStorageSchema.safeParse(parameters['imageStorage']).data}:iso/${seedName(order)}`;
-    for (const { type, node, status } of resources)
+    for (const { type, node, status } of resources) {
       if (type === 'node' && status === 'online') await deleteSeed(api, node, seed, () => false);
+    }
   }
   for (const machine of withTags(resources, tags)) {
     if (await settle(api, machine)) await api.change('POST', `${pathOf(machine)}/status/stop`);

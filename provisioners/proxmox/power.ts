@@ -36,8 +36,9 @@ async function proveGone(api: Api, request: PowerRequest, resources: readonly Re
   if (holder !== undefined && !isReused) throw notOfOrder(request);
   const copy = resources.find((each) => readTag(each, 'slipway-order') === order && each.status !== 'stopped');
   if (copy !== undefined) throw notProvenGone(request, `VM ${copy.vmid} is a copy of it, and is not stopped`);
-  if (ofPool.length === 0)
+  if (ofPool.length === 0) {
     throw notProvenGone(request, "the token finds none of the pool's machines, so the url may be of another cluster");
+  }
   // The list leaves out the machines that the token may not see.
   const path = `/vms/${id}`;
   if ((await api.get('/access/permissions', rightsSchema, { path }))[path]?.['VM.Audit'] !== undefined) return { state: 'gone' };

@@ -69,7 +69,7 @@ async function openPool(pool: ProvisionedPool, { isLoadBalancer = false, world =
     machines,
     look: async (limited = signal) => (await machines.list(cluster, limited)).map(({ state, unknown }) => unknown ?? state).join(),
     /** Runs the pool's workflow until the test ends, and waits for its first listing. */
-    async tend(): Promise<void> {
+    tend: async (): Promise<void> => {
       const record = { version: 1, revision: 1, identity: cluster, desired, machines: [], createdAt: 0 };
       const [stopped, records] = [new AbortController(), { isDeleted: async () => false, load: async () => record }];
       const tending = tendPool({ ...deps, now: Date.now, store: await openFileStore(folder), records }, stopped.signal);
