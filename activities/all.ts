@@ -32,6 +32,7 @@ import { createDrillActivities } from './entry/drill-activities.ts';
 import { createEgressActivities } from './entry/egress-activities.ts';
 import { createEndpointActivities } from './entry/endpoint-activities.ts';
 import { createEtcdActivities } from './entry/etcd-activities.ts';
+import { createFenceActivities } from './entry/fence-activities.ts';
 import { createFlannelActivities } from './entry/flannel-activities.ts';
 import { createFleetActivities } from './entry/fleet-activities.ts';
 import { createHelmActivities } from './entry/helm-activities.ts';
@@ -99,6 +100,7 @@ type Deps = Pick<DepsOf<typeof createRequestActivities>, 'describe'> &
     readonly connectMirror: ConnectMirror;
     readonly commands: DepsOf<typeof createCommandActivities>;
     readonly notices: DepsOf<typeof createNoticeActivities>;
+    readonly tellFence: Parameters<typeof createFenceActivities>[1];
     readonly routing: RouteDeps;
     readonly workerVersion: string;
   };
@@ -154,6 +156,7 @@ export function createActivities(services: Services, deps: Deps) {
     ...createSoftwareActivities(services),
     ...createRotationActivities(services),
     ...createRemovalActivities(services, inventory),
+    ...createFenceActivities(services, deps.tellFence),
     ...createRemediationActivities(onHosts),
     ...createPatchActivities(services),
     ...createPatchScheduleActivities(services),

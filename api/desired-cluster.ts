@@ -379,6 +379,8 @@ export type DesiredCluster = {
   readonly firewall?: Firewall;
   /** The manifest's choice. 'auto': a new cluster's hosts decide, and its allocation has the result. */
   readonly podEncryption?: 'on' | 'off' | 'auto';
+  /** True if a host that is cut off stops the Pods that must not run twice. */
+  readonly selfFencing?: true;
   readonly rotateKeys?: RotateKeys;
   /** Number of the newest seed of the keys for Secrets. Set only while Secrets are not encrypted, because `secretsKey` otherwise has it. */
   readonly secretsSeed?: number;

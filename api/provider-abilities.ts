@@ -14,6 +14,8 @@ export type ProviderAbilities = {
   readonly upgradesInPlace?: true;
   /** True if Slipway can update the packages of the Machines' operating system. Undefined: the system comes from an image. */
   readonly takesPatches?: true;
+  /** True if a machine that does not answer may run on out of Slipway's reach. Its Pods then move only after a fence. */
+  readonly needsFencing?: true;
   /** Milliseconds that a Machine may need to boot, including firmware self-tests. Undefined: it starts within seconds. */
   readonly bootMs?: number;
   /** Command that users run to start stopped Machines, without the Machine names; undefined if the provider has none. */
@@ -30,6 +32,7 @@ const abilities: Readonly<Record<ProviderName, ProviderAbilities>> = {
     lacksSoftware: true,
     upgradesInPlace: true,
     takesPatches: true,
+    needsFencing: true,
     bootMs: 5 * 60_000,
   },
 };

@@ -87,6 +87,7 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
       summary: 'remediate a machine now: restart, reprovision or breakfix',
       load: () => import('./commands/remediate.ts'),
     },
+    { verb: 'fence', summary: 'vouch that a silent machine is off, so that its Pods move', load: () => import('./commands/fence.ts') },
     {
       verb: 'breakfix',
       summary: 'resolve, return or retire a machine that was kept for inspection',

@@ -49,7 +49,7 @@ import { countNotices } from './metrics.ts';
 import { openStore } from './open-store.ts';
 import { createProviderLookup, createProviders, etcdImageTag } from './providers.ts';
 import { keepPoolsStarted, startPool } from './pools.ts';
-import { composeWatch } from './watch.ts';
+import { composeFencing, composeWatch } from './watch.ts';
 import { createDrillRecords } from '../activities/store/drill-records.ts';
 import { trackUptime } from '../activities/watch/uptime.ts';
 import { IDENTITY_KEY } from '../activities/store/store-identity.ts';
@@ -128,7 +128,9 @@ export async function composeActivities(
   const keeper = composeKeeper(services, { client, store, marks, inventory: hosts.inventory });
   /** True if this installation must leave a cluster alone, because it is another's or has moved on from its stored state. */
   const isHeld = async (uid: string) => (await fence.isTaken(uid)) || (await records.load(uid))?.work?.movedOn !== undefined;
+  const { leases, tell: tellFence } = composeFencing(client, services);
   const recorded = async (record: ClusterRecord): Promise<void> => {
+    leases.meet(record);
     keeper.recorded(record);
     if (record.work?.movedOn === undefined) await mirrors.recorded(record);
   };
@@ -166,6 +168,7 @@ export async function composeActivities(
     apiClients,
     connectMirror,
     forgetNode,
+    tellFence,
     recorded,
     workerVersion,
     etcdImageTag,
@@ -201,7 +204,7 @@ export async function composeActivities(
     prober,
     client,
     host: config.host,
-    met: (record) => [autoscaler, mirrors].forEach(({ meet }) => meet(record)),
+    met: (record) => [autoscaler, mirrors, leases].forEach(({ meet }) => meet(record)),
     findCluster: clusters.find,
     records: { load: async (uid) => ((await keeper.compare(uid).then(() => isHeld(uid))) ? undefined : records.load(uid)) },
     look: createControlPlaneLook({ ...services, measure: createMeasureControlPlane(services) }),
@@ -215,7 +218,7 @@ export async function composeActivities(
     watch,
     /** The providers' event sources, which report immediately when a machine of a cluster has stopped. */
     ends: Object.values(providers).flatMap(({ machines }) => machines.ends ?? []),
-    /** Runs until aborted: cleans up SSH hosts that are reachable again, and starts the pools' workflows. */
+    /** Runs until aborted: cleans up SSH hosts that are reachable again, fences silent ones, and starts the pools' workflows. */
     maintainHosts: async (signal: AbortSignal) => {
       await Promise.all([
         maintainHosts({
@@ -229,6 +232,7 @@ export async function composeActivities(
           },
           mayClean: async () => (await records.list()).every(({ work }) => !work?.movedOn),
         }),
+        leases.run(signal),
         keepAccess({ ...services, ...hosts, signal, warn }),
         keepPoolsStarted({
           client: client.workflow,

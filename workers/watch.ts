@@ -3,9 +3,13 @@ import { defaultPayloadConverter } from '@temporalio/common';
 import { Runtime } from '@temporalio/worker';
 import { defined } from '../api/defined.ts';
 import { createControlPlaneWatch, type ControlPlaneWatch, type ListedCluster } from '../activities/watch/watch-control-planes.ts';
-import { workflowTypes } from '../workflows/contracts/contracts.ts';
-import { clusterWorkflowId, healthSignal } from '../workflows/contracts/messages.ts';
-import { clusterHealthyKey, clusterPhaseKey } from '../workflows/contracts/search-attributes.ts';
+import { hostTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
+import { clusterWorkflowId, fenceSignal, healthSignal } from '../workflows/contracts/messages.ts';
+import { clusterHealthyKey, clusterNameKey, clusterPhaseKey } from '../workflows/contracts/search-attributes.ts';
+import type { Services } from '../activities/services/services.ts';
+import { ifFound } from '../activities/temporal/lookups.ts';
+import { createLeaseWatch } from '../activities/watch/watch-leases.ts';
+import type { FenceReport } from '../domain/state/fence.ts';
 
 type Watched = Omit<Parameters<typeof createControlPlaneWatch>[0], 'listClusters' | 'tell' | 'warn'>;
 
@@ -18,6 +22,27 @@ export function composeWatch({ client, ...deps }: Watched & { readonly client: C
     tell: (cluster, report) => client.workflow.getHandle(clusterWorkflowId(cluster)).signal(healthSignal, report),
     warn: (message, facts) => Runtime.instance().logger.warn(message, facts),
   });
+}
+
+/** Creates the watch over the Nodes' Leases, and the function by which it and its fences report to a cluster's workflow. */
+export function composeFencing(client: Client, services: Services) {
+  const tell = async (cluster: string, report: FenceReport): Promise<void> =>
+    ifFound(client.workflow.getHandle(clusterWorkflowId(cluster)).signal(fenceSignal, report));
+  const leases = createLeaseWatch({
+    ...services,
+    tell,
+    async startFence(task) {
+      await client.workflow.start(workflowTypes.fence, {
+        workflowId: `${clusterWorkflowId(task.cluster.name)}/machine/${task.machine}/fence`,
+        taskQueue: hostTaskQueue(task.host),
+        args: [task],
+        workflowIdConflictPolicy: 'USE_EXISTING',
+        typedSearchAttributes: [{ key: clusterNameKey, value: task.cluster.name }],
+      });
+    },
+    warn: (message, facts) => Runtime.instance().logger.warn(message, facts),
+  });
+  return { tell, leases };
 }
 
 /**

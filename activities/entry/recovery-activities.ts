@@ -6,7 +6,7 @@ import { scrub } from '../../domain/secrets/scrub.ts';
 import type { BackupCatalog } from '../backup/backup-catalog.ts';
 import type { BackupKeys } from '../backup/backup-keys.ts';
 import type { MachineTask, ClusterScope } from '../seams/cluster-scope.ts';
-import { removePodsOfLostNodes } from '../kubernetes/lost-pods.ts';
+import { markDeleted, removePodsOfLostNodes } from '../kubernetes/lost-pods.ts';
 import { removeStaticPodsOfLostNodes } from '../kubernetes/lost-static-pods.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { lastLines } from '../ssh/last-lines.ts';
@@ -19,6 +19,7 @@ import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { SshError } from '../ssh/errors.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { onHostQueue } from '../runtime/placement.ts';
+import { mustRunOnce } from '../../domain/fencing/single-pods.ts';
 
 const stopAttempts = 3;
 
@@ -44,7 +45,7 @@ export function createRecoveryActivities(deps: {
   readonly keys: Pick<BackupKeys, 'list'>;
   readonly snapshots: Pick<EtcdSnapshots, 'deliver'>;
   readonly bootstrapper: Pick<Bootstrapper, 'stopControlPlane'>;
-  readonly maintenance: Pick<NodeMaintenance, 'deleteNode' | 'listPods' | 'deletePod' | 'uncordon'>;
+  readonly maintenance: Pick<NodeMaintenance, 'deleteNode' | 'listPods' | 'deletePod' | 'cordon' | 'uncordon'>;
   readonly workload: Pick<WorkloadCluster, 'listNodes' | 'readNodes' | 'listComponents' | 'moveEndpoint' | 'isServing'>;
 }) {
   const { catalog, keys, snapshots, bootstrapper, maintenance, workload } = deps;
@@ -95,18 +96,39 @@ export function createRecoveryActivities(deps: {
     /**
      * Deletes Nodes that belong to no Machine. Deletes their Pods too, because controllers would otherwise wait for those Pods.
      * Keeps the Nodes named in `inBreakfix`, but deletes their Pods, because the backup may be older than their drain.
+     * Of the Nodes in `onHosts`, one with a Pod that must not run twice stays until its host is cleaned or fenced.
      */
     async deleteLostNodes(
-      request: ClusterScope & { readonly known: readonly string[]; readonly inBreakfix: readonly string[] },
+      request: ClusterScope & {
+        readonly known: readonly string[];
+        readonly inBreakfix: readonly string[];
+        readonly onHosts?: readonly string[];
+      },
     ): Promise<{ readonly deleted: readonly string[] }> {
-      const { known, inBreakfix } = request;
+      const { known, inBreakfix, onHosts = [] } = request;
       const signal = cancellationSignal();
       const access = apiAccess(request);
       const nodes = await workload.listNodes(access, signal);
-      const deleted = nodes.map(({ name }) => name).filter((name) => !known.includes(name) && !inBreakfix.includes(name));
+      const unproven = new Set<string>();
+      for (const name of onHosts) {
+        const pods = (await maintenance.listPods(access, name, signal)).filter(mustRunOnce);
+        if (pods.length === 0) continue;
+        unproven.add(name);
+        await maintenance.cordon(access, name, signal);
+        await markDeleted({ maintenance, access, signal }, pods);
+      }
+      const deleted = nodes
+        .map(({ name }) => name)
+        .filter((name) => !known.includes(name) && !inBreakfix.includes(name) && !unproven.has(name));
       for (const name of deleted) await maintenance.deleteNode(access, name, signal);
       await removeStaticPodsOfLostNodes({ workload, maintenance, access, signal });
-      await removePodsOfLostNodes({ maintenance, access, nodes: [...deleted, ...inBreakfix], signal, onNode: tellNode });
+      await removePodsOfLostNodes({
+        maintenance,
+        access,
+        nodes: [...deleted, ...inBreakfix.filter((name) => !unproven.has(name))],
+        signal,
+        onNode: tellNode,
+      });
       return { deleted };
     },
 

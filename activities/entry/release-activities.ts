@@ -20,6 +20,7 @@ import type { ClusterRecords } from '../store/cluster-records.ts';
 import { clusterOn, forgetHosts } from '../adopt/behind-fence.ts';
 import { onHostQueue } from '../runtime/placement.ts';
 import { clusterKeyPath } from '../../domain/kubeadm/paths.ts';
+import { removeGuardScript } from '../../domain/hosts/guard-scripts.ts';
 
 type Deps = HostDeps & {
   readonly records: Pick<ClusterRecords, 'load'>;
@@ -88,7 +89,7 @@ export function createClusterReleaseActivities({ inventory, runner, records, boo
       const entries = (await inventory.listOf(cluster)).filter(({ claim }) => claim?.machine !== undefined);
       const controlPlanes = entries.filter(({ claim }) => claim?.made?.role === 'control-plane').map(({ host }) => host);
       const warnings = entries.map(async ({ host }): Promise<readonly string[]> => {
-        const failure = await tryOn(host, leaveHostScript(host.user, safeguards));
+        const failure = await tryOn(host, `${removeGuardScript}\n${leaveHostScript(host.user, safeguards)}`);
         const next = `Remove the line in ${clusterKeyPath} from authorized_keys of user ${host.user}, then delete that file`;
         return failure === undefined ? [] : [`host ${host.name} still accepts the cluster's SSH key (${failure}). ${next}`];
       });

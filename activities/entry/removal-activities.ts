@@ -3,7 +3,10 @@ import { defined } from '../../api/defined.ts';
 import { unexpectedClaims } from '../../domain/state/machine-data.ts';
 import { type OrphanedClaim, findOrphaned } from '../../domain/data/orphaned-claim.ts';
 import type { DrainRule } from '../../api/drain-rule.ts';
-import { decideRelease, isEnding } from '../../domain/drain/decide-release.ts';
+import { nameOf } from '../../domain/drain/decide-drain.ts';
+import { isFenced } from '../../domain/fencing/node-lease.ts';
+import { mustRunOnce } from '../../domain/fencing/single-pods.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { decideVolumeDetach } from '../../domain/drain/decide-volume-detach.ts';
 import { judgeNode, type NodeReachability } from '../../domain/drain/node-reachability.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -12,7 +15,7 @@ import { machineOf } from './infrastructure-activities.ts';
 import type { ClusterScope, MachineTask } from '../seams/cluster-scope.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { describeApiError } from '../kubernetes/errors.ts';
-import { deleteAtOnce } from '../kubernetes/lost-pods.ts';
+import { markDeleted, releaseNode } from '../kubernetes/lost-pods.ts';
 import { shareReads, readBoundClaims } from '../kubernetes/read-data.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { Services } from '../services/services.ts';
@@ -49,6 +52,15 @@ export function createRemovalActivities(
     if (node?.ready !== 'Unknown' && task.isGone !== true) return 'answers';
     const machine = (await provider.machines.list(task.cluster, signal)).find((found) => found.machine === name);
     return judgeNode({ ...defined({ node }), machine: machine?.state ?? 'absent', now: now() });
+  };
+
+  const isNodeFenced = async (task: MachineTask, signal: AbortSignal): Promise<boolean> =>
+    isFenced((await workload.readNodes(apiAccess(task), signal)).find(({ name }) => name === task.machine.name));
+
+  /** Returns the Pods that would run twice if the Node were deleted while its host runs. */
+  const listUnfenced = async (task: MachineTask, signal: AbortSignal) => {
+    const pods = (await maintenance.listPods(apiAccess(task), task.machine.name, signal)).filter(mustRunOnce);
+    return pods.length === 0 || (await isNodeFenced(task, signal)) ? [] : pods;
   };
 
   return onHostQueue({
@@ -118,19 +130,23 @@ export function createRemovalActivities(
       const signal = cancellationSignal();
       const access = apiAccess(task);
       const { name } = task.machine;
-      const taintedAt = await maintenance.taintOutOfService(access, name, signal);
+      return releaseNode({ maintenance, access, signal, now }, name, await maintenance.taintOutOfService(access, name, signal));
+    },
+
+    /**
+     * Waits until no Pod that must not run twice is left on a silent host, or until the host answers and so can be cleaned. The worker's
+     * `fenceMachine` gets the proof. A kubelet that still reaches the API ends the Pods by itself.
+     */
+    async awaitFence(task: MachineTask): Promise<void> {
+      const signal = cancellationSignal();
       for (;;) {
-        const [pods, attached] = await Promise.all([
-          maintenance.listPods(access, name, signal),
-          maintenance.listAttachedVolumes(access, name, signal),
-        ]);
-        const decision = decideRelease({ pods, attached, elapsedMs: now() - taintedAt });
-        if (decision.action === 'done') return { left: [] };
-        if (decision.action === 'giveUp') return { left: decision.left };
-        reportProgress({ phase: 'out of service', waitingFor: decision.waitingFor.slice(0, 3).join(', ') });
-        // Kubernetes' Pod garbage collector would delete these Pods too, but it runs every 20 s and skips Nodes that are still Ready.
-        await deleteAtOnce({ maintenance, access, signal }, pods.filter(isEnding));
-        await sleep(pollMs, undefined, { signal });
+        const pods = await listUnfenced(task, signal);
+        if (pods.length === 0) return;
+        await markDeleted({ maintenance, access: apiAccess(task), signal }, pods);
+        reportProgress({ phase: 'fence', waitingFor: `proof that its host has stopped ${pods.slice(0, 3).map(nameOf).join(', ')}` });
+        await sleep(5 * pollMs, undefined, { signal });
+        const { ssh, power } = (await provider.machines.lookAtHost?.(task, signal)) ?? {};
+        if (ssh === 'answers' || ssh === 'held' || power === 'off' || power === 'gone') return;
       }
     },
 
@@ -151,19 +167,25 @@ export function createRemovalActivities(
 
     /**
      * Deletes a Machine's infrastructure. With `mayLose`, deletes nothing if the Machine holds the data of any other claim, and returns those
-     * claims: a volume may have been bound since the removal was planned.
+     * claims: a volume may have been bound since the removal was planned. If its host is silent, `mayRun` says what may still run there:
+     * with `single Pods`, nothing was deleted.
      */
     async deleteMachine(
       task: MachineTask & { readonly madeAgain?: true; readonly mayLose?: readonly string[]; readonly hostFate?: HostFate },
-    ): Promise<{ readonly holds?: readonly string[]; readonly toReinstall?: string }> {
+    ): Promise<{ readonly holds?: readonly string[]; readonly toReinstall?: string; readonly mayRun?: 'single Pods' | 'other Pods' }> {
       const { machine, madeAgain, mayLose, hostFate } = task;
       const holds =
         mayLose === undefined ? [] : unexpectedClaims(await readSharedData(apiAccess(task), cancellationSignal()), machine.name, mayLose);
       if (holds.length > 0) return { holds };
       const isDiscarded = machine.ordered !== undefined && machine.deletion !== undefined ? (true as const) : undefined;
       const toReinstall = hostFate && (await provider.machines.setHostAside?.({ ...machineOf(task), hostFate }, cancellationSignal()));
-      await provider.machines.delete({ ...machineOf(task), ...defined({ madeAgain, isDiscarded }) }, cancellationSignal());
-      return defined({ toReinstall });
+      const mayHavePods = mayLose !== undefined && abilitiesOf(machine.infrastructure).needsFencing === true;
+      const needsProof = (mayHavePods && (await listUnfenced(task, cancellationSignal())).length > 0) || undefined;
+      const request = { ...machineOf(task), ...defined({ madeAgain, isDiscarded, needsProof }) };
+      const isSilent = (await provider.machines.delete(request, cancellationSignal())) === 'mayRun';
+      if (isSilent && needsProof) return { mayRun: 'single Pods' };
+      const isUnproven = isSilent && mayHavePods && !(await isNodeFenced(task, cancellationSignal()));
+      return { ...defined({ toReinstall }), ...(isUnproven && { mayRun: 'other Pods' }) };
     },
 
     /** Returns those of the given claims whose volumes no Node can reach any more, once the Machine's Node is deleted. */

@@ -24,7 +24,7 @@ import { OwnedByAnotherError } from '../docker/errors.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { stageRuntime, switchRuntime } from './change-runtime.ts';
 import { changeImage } from './change-image.ts';
-import { cleanHost, cleanUnlessReused, whyNotToWipe } from './clean-host.ts';
+import { cleanHost, cleanUnlessReused, type NotCleaned, whyNotToWipe } from './clean-host.ts';
 import { HostPowerError, NotInstalledBySlipwayError } from './errors.ts';
 import { findHostOf, requireHostOf } from './host-of-machine.ts';
 import type { HostDeps } from './inventory.ts';
@@ -42,6 +42,10 @@ import { runsSlipway } from './own-host.ts';
 import { createSoftwareSpreader } from './spread-software.ts';
 import { fromKeptFile } from '../../domain/hosts/share-scripts.ts';
 import { noUsers, setUsers } from './set-users.ts';
+import { askPower, askSsh, createHostFencing } from './fencing.ts';
+
+const endPodsByHand =
+  'Its Node stays, because Pods that must not run twice may still run there. Reboot the host or switch it off, then retry.';
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
@@ -83,22 +87,34 @@ export function createHostMachines(
       },
     );
 
+  const isDown = async (host: Host, signal: AbortSignal): Promise<boolean> => {
+    const { power } = await askPower(inventory, host, signal);
+    return power === 'off' || power === 'gone';
+  };
+
   /**
    * Cleans the host, then releases it. If cleaning fails, puts the host in quarantine first, so that no other Machine
-   * gets it.
+   * gets it. Returns `mayRun` if nothing proves that its Pods have ended. With `needsProof`, such a host is not released.
    */
-  const release = async ({ host, claim }: HostEntry, signal: AbortSignal): Promise<void> => {
+  const release = async ({ host, claim }: HostEntry, signal: AbortSignal, needsProof?: true): Promise<'mayRun' | void> => {
     if (claim === undefined) return;
     const was = claim.machine === undefined ? undefined : await describeMachine(claim.cluster, claim.machine);
     // Removing a load balancer touches only Slipway's own files, whatever else the host runs.
-    const failure = await (was === undefined
+    const failure: NotCleaned | undefined = await (was === undefined
       ? cleanHost(runner, host, signal, removeBalancerScript).then((reason) => (reason === undefined ? undefined : { reason }))
       : cleanUnlessReused(deps, host, { was, script: cleanScript(host) }, signal));
+    // A host that runs another Node has left this cluster.
+    const mayRun = was !== undefined && failure !== undefined && failure.losses === undefined && !(await isDown(host, signal));
+    if (mayRun && needsProof) {
+      if ((await askSsh(runner, host, signal)) === 'answers') throw new Error(`host ${host.name}: ${failure.reason}. ${endPodsByHand}`);
+      return 'mayRun';
+    }
     if (failure !== undefined && host.quarantined?.reinstall === undefined) {
       await setQuarantine(inventory, host.name, quarantineFor(failure, was, now()));
     }
     await inventory.update(host.name, (before) => afterUse(before, claim));
     await inventory.release(host.name, claim);
+    return mayRun ? 'mayRun' : undefined;
   };
 
   /** Opens the software file for a host's architecture. Its ID includes the revision of the install script. */
@@ -118,7 +134,8 @@ export function createHostMachines(
   ) => stageRuntime(deps, { host, signal }, { ...wanted, architecture: await findArchitecture(runner, host, signal) });
 
   return {
-    release,
+    release: async (entry, signal) => void (await release(entry, signal)),
+    ...createHostFencing(deps),
     setFirewall: createHostFirewall(deps),
     async ensure(request, signal) {
       const { cluster, machine, machineUid, role, owner, version, failureDomain, address, sshPort, ssh, sshAuthorizedKey } = request;
@@ -225,13 +242,13 @@ export function createHostMachines(
       power.forget(entry.host);
       await restartHost({ runner, inventory, now }, { host: entry.host, since, signal, ...defined({ keepsPower }) });
     },
-    async delete({ cluster, machine, machineUid, madeAgain, isDiscarded }, signal) {
+    async delete({ cluster, machine, machineUid, madeAgain, isDiscarded, needsProof }, signal) {
       const entry = await findHostOf(inventory, cluster, machine);
       if (entry === undefined || (entry.claim?.made !== undefined && entry.claim.made.uid !== machineUid)) return;
       if (madeAgain !== true && isDiscarded === true && entry.host.ordered !== undefined) {
         await discardHost(inventory, entry.host.name, `its Machine ${machine} was deleted or replaced`);
       }
-      if (madeAgain !== true) return release(entry, signal);
+      if (madeAgain !== true) return release(entry, signal, needsProof);
       const was = await describeMachine(cluster, machine);
       const failure = await cleanUnlessReused(deps, entry.host, { was, script: cleanScript(entry.host) }, signal);
       if (failure !== undefined) {

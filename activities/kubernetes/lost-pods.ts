@@ -1,3 +1,6 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { decideRelease, isEnding } from '../../domain/drain/decide-release.ts';
+import { reportProgress } from '../runtime/progress.ts';
 import type { DrainPod } from '../../domain/drain/drain-pod.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
@@ -11,9 +14,43 @@ type Deletion = {
   readonly signal: AbortSignal;
 };
 
-/** Deletes Pods without a grace period. Call it only for Pods of a Node that is powered off, deleted or in breakfix. */
+/** Kubernetes' default grace period. */
+const graceSeconds = 30;
+
+/** Begins the deletion of Pods. It needs no proof: they stay until their kubelet confirms their end, and no kubelet starts them again. */
+export async function markDeleted({ maintenance, access, signal }: Deletion, pods: readonly DrainPod[]): Promise<void> {
+  const running = pods.filter((pod) => !isEnding(pod));
+  await inBatches(running, parallelDeletes, (pod) => maintenance.deletePod(access, pod, graceSeconds, signal));
+}
+
+/** Deletes Pods without a grace period. Call it only with proof that their host has stopped those that must not run twice. */
 export async function deleteAtOnce({ maintenance, access, signal }: Deletion, pods: readonly DrainPod[]): Promise<void> {
   await inBatches(pods, parallelDeletes, (pod) => maintenance.deletePod(access, pod, 0, signal));
+}
+
+/**
+ * Deletes the terminating Pods of a Node that is out of service, and waits a limited time from `since` (epoch milliseconds) for Kubernetes
+ * to detach their volumes. Returns the Pods and volumes that remain.
+ */
+export async function releaseNode(
+  request: Deletion & { readonly maintenance: Pick<NodeMaintenance, 'listAttachedVolumes'>; readonly now: () => number },
+  node: string,
+  since: number,
+): Promise<{ readonly left: readonly string[] }> {
+  const { maintenance, access, signal, now } = request;
+  for (;;) {
+    const [pods, attached] = await Promise.all([
+      maintenance.listPods(access, node, signal),
+      maintenance.listAttachedVolumes(access, node, signal),
+    ]);
+    const decision = decideRelease({ pods, attached, elapsedMs: now() - since });
+    if (decision.action === 'done') return { left: [] };
+    if (decision.action === 'giveUp') return { left: decision.left };
+    reportProgress({ phase: 'out of service', waitingFor: decision.waitingFor.slice(0, 3).join(', ') });
+    // Kubernetes' Pod garbage collector would delete these Pods too, but it runs every 20 s and skips Nodes that are still Ready.
+    await deleteAtOnce(request, pods.filter(isEnding));
+    await sleep(1000, undefined, { signal });
+  }
 }
 
 /**

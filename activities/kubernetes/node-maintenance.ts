@@ -1,4 +1,4 @@
-import { ApiException, type V1Pod, type V1Taint, type V1Node } from '@kubernetes/client-node';
+import { ApiException, type V1Pod, type V1Taint, type V1Node, type V1Lease } from '@kubernetes/client-node';
 import { defined } from '../../api/defined.ts';
 import { isPodReady } from '../../domain/addons/workload-objects.ts';
 import type { DrainPod, EvictionAnswer } from '../../domain/drain/drain-pod.ts';
@@ -12,6 +12,7 @@ import { readEvictionRefusal } from './eviction-answer.ts';
 import { listAll } from './list-all.ts';
 import { listBudgets } from './budgets.ts';
 import { nameOf } from './object-api.ts';
+import { FENCED_ANNOTATION, isFenced, type NodeLease, WITNESSES_ANNOTATION } from '../../domain/fencing/node-lease.ts';
 
 const outOfService = { key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' };
 /** Number of times that a patch is sent while other writers keep changing the Node. */
@@ -101,9 +102,29 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
       let timeAdded = new Date();
       await changeNode(access, node, signal, (found) => {
         timeAdded = found.spec?.taints?.find(({ key }) => key === outOfService.key)?.timeAdded ?? timeAdded;
-        return addTaint({ ...outOfService, timeAdded })(found);
+        const patch = addTaint({ ...outOfService, timeAdded })(found);
+        return patch && { ...patch, metadata: { annotations: { [FENCED_ANNOTATION]: timeAdded.toISOString() } } };
       });
       return timeAdded.getTime();
+    },
+
+    async returnToService(access, node, signal) {
+      let wasFenced = false;
+      await changeNode(access, node, signal, (found) => {
+        wasFenced = isFenced({ annotations: found.metadata?.annotations ?? {} });
+        const metadata = { annotations: { [FENCED_ANNOTATION]: null } };
+        return wasFenced ? { spec: {}, ...removeTaint(outOfService)(found), metadata } : undefined;
+      });
+      return wasFenced;
+    },
+
+    async listLeases(access, node, signal) {
+      const { coordination } = await clientsOf(access);
+      const named = { namespace: 'kube-node-lease', ...(node !== undefined && { fieldSelector: `metadata.name=${node}` }) };
+      return listAll(async (page) => {
+        const { items, metadata } = await coordination(signal).listNamespacedLease({ ...page, ...named });
+        return { items: items.map((lease) => readLease(lease, metadata?.resourceVersion ?? '')), metadata };
+      });
     },
 
     async markNotReady(access, node, signal) {
@@ -207,6 +228,18 @@ function removeTaint(taint: V1Taint): NodeChange {
   return ({ spec: { taints = [] } = {} }) => {
     const left = taints.filter(({ key }) => key !== taint.key);
     return left.length < taints.length ? { spec: { taints: left } } : undefined;
+  };
+}
+
+/** The kubelet's credential can write any text to its Lease, so the list of witnesses is bounded here. */
+function readLease({ metadata, spec }: V1Lease, readAt: string): NodeLease {
+  const witnesses = metadata?.annotations?.[WITNESSES_ANNOTATION]?.match(/[a-z0-9.-]{1,253}/g)?.slice(0, 4);
+  return {
+    node: metadata?.name ?? '',
+    renewedAt: String(spec?.renewTime?.getTime()),
+    version: metadata?.resourceVersion ?? '',
+    readAt,
+    ...defined({ witnesses }),
   };
 }
 

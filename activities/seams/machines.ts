@@ -3,13 +3,16 @@ import type { ServerDisks } from '../../domain/hosts/disk-scripts.ts';
 import type { SshReach } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { type MachineRole, type Machine } from '../../domain/state/machine.ts';
-import type { ClusterScope } from './cluster-scope.ts';
+import type { ClusterScope, MachineTask } from './cluster-scope.ts';
 import type { BootedImage } from '../../domain/hosts/system/ostree.ts';
 import type { HostFate } from '../../domain/steps/host-fate.ts';
 import type { FirewallSettings } from '../../domain/hosts/firewall.ts';
 import type { Runtime } from '../../api/runtime.ts';
 import type { WorkloadCluster } from './workload-cluster.ts';
 import type { BootstrapOptions } from './bootstrapper.ts';
+import type { HostSigns } from '../../domain/fencing/decide-fence.ts';
+import type { NodeLease } from '../../domain/fencing/node-lease.ts';
+import type { Witness, WitnessAnswer } from '../../domain/fencing/witnesses.ts';
 
 export type MachineReference = { readonly machine: string; readonly machineUid: string };
 
@@ -119,12 +122,24 @@ export interface Machines {
   ): Promise<void>;
   /**
    * Deletes a machine. With `madeAgain`, its port and address stay reserved for a replacement of the same name. With `isDiscarded` (a user
-   * or a remediation chose this Machine), a host that a provisioner created for it is not reused.
+   * or a remediation chose this Machine), a host that a provisioner created for it is not reused. Returns `mayRun` if its host is silent and not
+   * known to be off. With `needsProof`, such a host stays the Machine's.
    */
   delete(
-    request: ClusterScope & MachineReference & { readonly madeAgain?: true; readonly isDiscarded?: true },
+    request: ClusterScope & MachineReference & { readonly madeAgain?: true; readonly isDiscarded?: true; readonly needsProof?: true },
     signal: AbortSignal,
-  ): Promise<void>;
+  ): Promise<'mayRun' | void>;
+  /** Undefined, like the next three, for providers that need no fencing. With `onlyPower`, takes the host for silent without asking it. */
+  readonly lookAtHost?: (request: MachineTask & { readonly onlyPower?: true }, signal: AbortSignal) => Promise<HostSigns>;
+  /** Cuts a host's power without a shutdown. Only `lookAtHost` proves the result. */
+  readonly cutPower?: (request: MachineTask, signal: AbortSignal) => Promise<void>;
+  /** Makes a witness tell a silent Machine to stop its Pods. The order counts from the first call for this version of the Lease. */
+  readonly giveOrder?: (
+    request: MachineTask & { readonly witness: string; readonly lease: NodeLease },
+    signal: AbortSignal,
+  ) => Promise<WitnessAnswer>;
+  /** Makes a host end its Pods before a shutdown and, with `witnesses`, fence itself and be a witness. */
+  readonly guardHost?: (request: MachineTask & { readonly witnesses?: readonly Witness[] }, signal: AbortSignal) => Promise<void>;
   /**
    * Quarantines a Machine's host if it has a reinstall program. Returns the host's name if it is to be installed anew, also once the
    * Machine is deleted. Undefined for providers whose Machines are not servers.

@@ -3,6 +3,7 @@ import type { Budget } from '../../domain/drain/blocking-budgets.ts';
 import type { AttachedVolume } from '../../domain/drain/decide-volume-detach.ts';
 import type { DrainPod, EvictionAnswer } from '../../domain/drain/drain-pod.ts';
 import type { ApiAccess } from './workload-cluster.ts';
+import type { NodeLease } from '../../domain/fencing/node-lease.ts';
 
 /** Cordons, drains and deletes Nodes. Every call succeeds if the Node is gone already. */
 export interface NodeMaintenance {
@@ -32,10 +33,14 @@ export interface NodeMaintenance {
   taintBreakfix(access: ApiAccess, node: string, signal: AbortSignal): Promise<void>;
   /**
    * Adds the taint node.kubernetes.io/out-of-service. Kubernetes then detaches volumes and deletes Pods without waiting
-   * for the kubelet, so the Machine must be known to be off.
+   * for the kubelet, so the Machine must be known to be off. Also sets `FENCED_ANNOTATION`, unless the taint is a person's.
    * @returns when the Node first got the taint, in epoch milliseconds
    */
   taintOutOfService(access: ApiAccess, node: string, signal: AbortSignal): Promise<number>;
+  /** Reverts `taintOutOfService`. Returns false if the Node has no such taint of Slipway's. */
+  returnToService(access: ApiAccess, node: string, signal: AbortSignal): Promise<boolean>;
+  /** Reads the Leases of all Nodes, or of one. The answer includes every write that etcd had accepted before. */
+  listLeases(access: ApiAccess, node: string | undefined, signal: AbortSignal): Promise<readonly NodeLease[]>;
   listAttachedVolumes(access: ApiAccess, node: string, signal: AbortSignal): Promise<readonly AttachedVolume[]>;
   /**
    * Deletes the claim with this UID, and the Pods that keep it from going. A claim without a successor also loses the Pods that wait for it.

@@ -63,6 +63,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['endpoint', 'onControlPlanes'], kind: 'SSHCluster', field: 'spec.loadBalancer.onControlPlanes', effect: 'nodes' },
   { path: ['endpoint', 'ordered'], kind: 'SSHCluster', field: 'spec.loadBalancer', effect: 'immutable' },
   { path: ['endpoint'], kind: 'SSHCluster', field: 'spec.controlPlaneEndpoint', effect: 'nodes' },
+  { path: ['selfFencing'], kind: 'SSHCluster', field: 'spec.selfFencing', effect: 'nodes' },
   { path: ['hostFailureDomains'], kind: 'SSHCluster', field: 'spec.failureDomains', effect: 'record', note: FOR_NEW_MACHINES },
   { path: ['failureDomains'], kind: 'DevCluster', field: 'spec.backend.docker.failureDomains', effect: 'record', note: FOR_NEW_MACHINES },
   { path: ['pki'], kind: 'Secret', field: 'data', effect: 'immutable' },

@@ -287,6 +287,7 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     machineDeployments: deployments.toSorted().map((name) => convertDeployment(resources, name)),
     ...defined({ endpoint: convertEndpoint(resources, cluster.spec.infrastructureRef, network) }),
     ...withoutEmpty({ failureDomains: convertFailureDomains(resources, cluster.spec.infrastructureRef) }),
+    ...(findResource(resources, 'SSHCluster')?.manifest?.spec?.selfFencing === true && { selfFencing: true as const }),
     ...convertProvided(resources, cluster),
     ...convertBackupSchedule(resources),
     ...convertMaintenanceSchedule(resources),

@@ -100,6 +100,11 @@ const makeDocuments = (options: GenerateOptions): readonly Fields[] => {
   const hosts = options.cloud === undefined ? HOSTS : inPool(name, options.cloud.name);
   const { infrastructureCluster, machineTemplate, machineSpec, infrastructureSpec } = options.infrastructure === 'ssh' ? hosts : form;
   const controlPlaneEndpoint = endpoint === undefined ? undefined : { port: DEFAULT_NETWORK.apiServerPort, ...endpoint };
+  const chosen = {
+    ...defined({ controlPlaneEndpoint }),
+    ...(virtualAddress !== undefined && { loadBalancer: { onControlPlanes: true } }),
+    ...(options.infrastructure === 'ssh' && controlPlaneMachineCount + workerMachineCount >= 3 && { selfFencing: true }),
+  };
   const [controlPlane, workers] = [`${name}-control-plane`, `${name}-md-0`];
   const make = (kind: ClusterKind, ownName: string, spec?: Fields): Fields => ({
     apiVersion: apiVersionOf(kind, apiVersion),
@@ -114,13 +119,7 @@ const makeDocuments = (options: GenerateOptions): readonly Fields[] => {
       controlPlaneRef: refer('KubeadmControlPlane', controlPlane),
       infrastructureRef: refer(infrastructureCluster, name),
     }),
-    make(
-      infrastructureCluster,
-      name,
-      controlPlaneEndpoint === undefined
-        ? infrastructureSpec
-        : { ...infrastructureSpec, controlPlaneEndpoint, ...(virtualAddress !== undefined && { loadBalancer: { onControlPlanes: true } }) },
-    ),
+    make(infrastructureCluster, name, Object.keys(chosen).length === 0 ? infrastructureSpec : { ...infrastructureSpec, ...chosen }),
     make(machineTemplate, controlPlane, machineSpec),
     make('KubeadmControlPlane', controlPlane, {
       kubeadmConfigSpec: {

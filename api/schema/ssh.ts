@@ -52,10 +52,16 @@ const loadBalancer = object({
   })
   .optional();
 
+const selfFencing = z.boolean().optional().meta({
+  description:
+    'A host that is cut off stops the Pods that must not run twice, so that Slipway can move them without a power command. Needs three hosts.',
+  default: false,
+});
+
 const sshClusterOf = <FailureDomains extends z.ZodType>(version: 'v1beta1' | 'v1beta2', domains: FailureDomains) =>
   object({
     ...headOf('SSHCluster', version),
-    spec: object({ controlPlaneEndpoint, loadBalancer, failureDomains: domains.optional() }).optional(),
+    spec: object({ controlPlaneEndpoint, loadBalancer, selfFencing, failureDomains: domains.optional() }).optional(),
     status,
   });
 

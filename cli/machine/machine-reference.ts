@@ -5,6 +5,7 @@ import type { TemporalSession } from '../../client/temporal/session.ts';
 import { sshReach } from '../../domain/network/reach.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { MachineReference } from '../../workflows/contracts/request-contracts.ts';
+import { existingMachines } from '../../domain/state/breakfix.ts';
 
 /**
  * Returns the reference to a Machine by its name.
@@ -36,13 +37,20 @@ export function machineWithShell(state: ClusterState, name: string): MachineRefe
  */
 export async function findMachineCluster(
   session: TemporalSession,
-  request: { readonly machine: string; readonly cluster: string | undefined },
+  request: {
+    readonly machine: string;
+    readonly cluster: string | undefined;
+    /** Also finds a Machine in breakfix. */ readonly inBreakfix?: true;
+  },
 ): Promise<ClusterState> {
-  const { machine } = request;
+  const { machine, inBreakfix } = request;
+  const isAmong = (all: readonly { readonly name: string }[]): boolean => all.some(({ name }) => name === machine);
   const cluster =
-    request.cluster ?? (await findClusters(session, ({ machines }) => machines.some(({ name }) => name === machine)))[0]?.cluster.name;
+    request.cluster ??
+    (await findClusters(session, ({ machines, breakfix = [] }) => isAmong(inBreakfix ? [...machines, ...breakfix] : machines)))[0]?.cluster
+      .name;
   const state = cluster === undefined ? undefined : await fetchCluster(session, cluster);
-  if (state?.machines.some(({ name }) => name === machine) === true) return state;
+  if (state !== undefined && isAmong(inBreakfix ? existingMachines(state) : state.machines)) return state;
   throw new NotFoundError({
     what: `there is no Machine "${machine}"${request.cluster === undefined ? '' : ` in cluster "${request.cluster}"`}`,
     next: [`slipway get machines${request.cluster === undefined ? '' : ` --cluster ${request.cluster}`}`],

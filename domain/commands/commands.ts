@@ -25,6 +25,7 @@ import { schedule } from './schedule.ts';
 import { undo } from './undo.ts';
 import { adopt, refuseMovedOn } from './adopt.ts';
 import { keepToHosts } from './planned-hosts.ts';
+import { vouch } from './vouch.ts';
 
 /** All commands that change a cluster. The keys are the names of the cluster workflow's updates. */
 const table = {
@@ -41,6 +42,7 @@ const table = {
   approve: ofExisting(approve),
   annotate: ofExisting(annotate),
   remediate: ofExisting(remediate),
+  vouch: ofExisting(vouch),
   breakfix: ofExisting(breakfix),
   pause: ofExisting(pause),
   resume: ofExisting(resume),

@@ -17,6 +17,7 @@ export const patienceMs = 5 * 60_000;
  * NotManaged  the cluster workflow cannot do its own work
  * HostAway    no worker of the cluster's provider host runs
  * Draining    a removal waits for Pods or volumes
+ * NotFenced   Pods of a silent Machine wait for proof that its host has stopped them
  */
 export type WaitKind =
   | 'Blocked'
@@ -30,7 +31,8 @@ export type WaitKind =
   | 'MovedOn'
   | 'NotManaged'
   | 'HostAway'
-  | 'Draining';
+  | 'Draining'
+  | 'NotFenced';
 
 /**
  * A wait with what people need to act on it. `kind` and `subject` identify it together; an owner's `subject` has the form that commands

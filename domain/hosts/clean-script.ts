@@ -11,6 +11,7 @@ import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from
 import { dropAddress } from '../kubeadm/virtual-address.ts';
 import { removeFirewallScript } from './firewall-scripts.ts';
 import { keptRuntime } from './runtime-scripts.ts';
+import { removeGuardScript } from './guard-scripts.ts';
 
 /** Pattern for the Kubernetes processes that must be gone from a cleaned host. The kernel stores only 15 characters of a name. */
 const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');
@@ -73,6 +74,7 @@ flock -w 240 9 || { echo "another clean has not ended"; exit 3; }
 # Comes first, because slipway-pod-network deletes this file when it stops.
 network=$(sed -n 's/^FLANNEL_NETWORK=//p' /run/flannel/subnet.env 2>/dev/null)
 [ -z "$network" ] || ip route del unreachable "$network" 2>/dev/null
+${removeGuardScript}
 for unit in ${units.join(' ')}; do systemctl disable --no-reload "$unit"; systemctl stop "$unit"; done >/dev/null 2>&1
 rm -f /etc/systemd/system/slipway-boot-commands.service
 systemctl daemon-reload

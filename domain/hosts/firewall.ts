@@ -3,6 +3,7 @@ import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { type Firewall, hasFirewall } from '../../api/safeguards.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import type { HostEntry } from './host.ts';
+import { witnessPort } from '../fencing/witnesses.ts';
 
 /** The safeguard `firewall`: an nftables table that only drops, so that it stands beside any other firewall. */
 
@@ -53,7 +54,7 @@ export function renderRules(settings: FirewallSettings, { host, claim }: HostEnt
     'ip saddr @pods4 return',
     'ip6 saddr @pods6 return',
     ...podLinks.map((link) => `iifname "${link}" return`),
-    ...drop(isMachine ? [2379, 2380, 10250] : []),
+    ...drop(isMachine ? [2379, 2380, 10250, witnessPort] : []),
     ...(apiNetworks === undefined
       ? []
       : ['ip saddr @logins4 return', 'ip6 saddr @logins6 return', ...apiNetworks.map(admit), ...drop(apiPorts)]),

@@ -12,9 +12,16 @@ type CordonState = { readonly unschedulable: boolean; readonly annotations: Read
 /** Changes to a Node. An annotation with the value null is removed. */
 export type CordonChange = { readonly unschedulable: boolean; readonly annotations: Readonly<Record<string, string | null>> };
 
-/** Returns the change that cordons a Node. Undefined: it is cordoned already. */
-export function decideCordon({ unschedulable }: CordonState): CordonChange | undefined {
-  return unschedulable ? undefined : { unschedulable: true, annotations: { [CORDONED_ANNOTATION]: 'drain' } };
+/** The annotation's value on a Node that its own host has cordoned for a shutdown. The host takes that back at its next boot. */
+export const FOR_SHUTDOWN = 'shutdown';
+
+export function isShuttingDown(node: Pick<CordonState, 'annotations'> | undefined): boolean {
+  return node?.annotations[CORDONED_ANNOTATION] === FOR_SHUTDOWN;
+}
+
+/** Returns the change that cordons a Node. Undefined: it is cordoned already, and not only until its next boot. */
+export function decideCordon(node: CordonState): CordonChange | undefined {
+  return node.unschedulable && !isShuttingDown(node) ? undefined : { unschedulable: true, annotations: { [CORDONED_ANNOTATION]: 'drain' } };
 }
 
 export function decideUncordon({ annotations }: CordonState): CordonChange | undefined {

@@ -94,6 +94,8 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
       return `a change of ${subject} is held up`;
     case 'Draining':
       return `the drain of Machine ${subject} waits for Pods or volumes`;
+    case 'NotFenced':
+      return `Pods of Machine ${subject} cannot move until its host is known to be off`;
     case 'FleetStopped':
       return `it has stopped ${subject}`;
     case 'MovedOn':

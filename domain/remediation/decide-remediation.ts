@@ -145,7 +145,7 @@ export function decideLateStart(state: ClusterState, late: SeenSignal, now: numb
  * Returns why this Machine is not remediated, if a person has decided so: in the manifest, with an annotation, or by
  * stopping its remediation. A person who has `asked` for it overrides an earlier cancel.
  */
-function findOwnHold(state: ClusterState, machine: Machine, asked = false): RemediationWait | undefined {
+export function findOwnHold(state: ClusterState, machine: Machine, asked = false): RemediationWait | undefined {
   if (state.desired.remediation?.off === true) {
     return { reasons: ['the manifest turns remediation off'], waitsFor: 'a manifest that turns remediation on', person: true };
   }

@@ -20,7 +20,7 @@ export function wantedPublished(
 }
 
 const publishedOf = remember(
-  ({ controlPlane, machineDeployments, remediation, egress, firewall, oidc }: DesiredCluster, version: string): Published => {
+  ({ controlPlane, machineDeployments, remediation, egress, firewall, selfFencing, oidc }: DesiredCluster, version: string): Published => {
     const { secretsKey } = controlPlane;
     const { clusterConfiguration, safeguards } = controlPlaneSpec(controlPlane);
     const { dns, imageRepository } = clusterConfiguration;
@@ -35,7 +35,7 @@ const publishedOf = remember(
       nodes: canonicalHash(owners.toSorted((a, b) => (a.name < b.name ? -1 : 1))),
       detector: remediation?.problemDetector === undefined ? noDetector : canonicalHash(remediation.problemDetector),
       ...(egress === undefined ? {} : { egress: canonicalHash(egress) }),
-      ...(hasFirewall(firewall) && { firewall: canonicalHash(firewall) }),
+      ...(hasFirewall(firewall) && { firewall: canonicalHash({ ...firewall, ...defined({ selfFencing }) }) }),
       ...(oidc === undefined ? {} : { login: loginHash(oidc) }),
       ...(secretsKey === undefined ? {} : { secretsKey: String(secretsKey) }),
     };

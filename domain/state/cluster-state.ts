@@ -20,6 +20,7 @@ import type { CommandedSchedule, PatchSchedule } from './schedules.ts';
 import type { DatedWait, WindowWait } from './wait.ts';
 import { hasRank, hasStage } from './operation-kinds.ts';
 import type { KeyState } from './key-rotation.ts';
+import type { Fence, Unguarded } from './fence.ts';
 
 /** Cluster API's Cluster phases. Failed: the creation of the cluster was given up. */
 export type ClusterPhase = 'Pending' | 'Provisioning' | 'Provisioned' | 'Deleting' | 'Failed';
@@ -69,6 +70,9 @@ export type ClusterState = {
   readonly remediations?: readonly Remediation[];
   /** Pools that recently had too many unhealthy Machines at once, and when that ended (epoch milliseconds). */
   readonly storms?: readonly { readonly owner: Owner; readonly endedAt: number }[];
+  /** Silent Machines whose Pods wait for proof that their hosts have stopped them. */
+  readonly fences?: readonly Fence[];
+  readonly unguarded?: Unguarded;
   /** Machines that were set aside as they were, for a person to examine (breakfix). `machines` does not contain them. */
   readonly breakfix?: readonly BreakfixTicket[];
   /** Set if the newest good backup was too old when the last scheduled backup ended. */

@@ -14,6 +14,7 @@ import type { Operation } from './operation.ts';
  * RepairHeld   the remediation of unhealthy Machines has not begun for five minutes
  * HeldUp       a change waits for a person's approval, for data or for a hook, or a check has held a control plane for ten minutes
  * Draining     a removal without a time limit has waited for Pods or volumes for ten minutes
+ * NotFenced    Pods of a silent Machine cannot move, because Slipway has no proof that its host has stopped them
  * FleetStopped the cluster has stopped the waves of a fleet
  * MovedOn      the cluster has changed since the copy of its state that Slipway has
  * NotManaged   the cluster workflow has failed to do its own work for five minutes
@@ -32,6 +33,7 @@ export type NoticeKind =
   | 'RepairHeld'
   | 'HeldUp'
   | 'Draining'
+  | 'NotFenced'
   | 'FleetStopped'
   | 'MovedOn'
   | 'NotManaged';

@@ -65,6 +65,7 @@ type Removing =
   | 'audit log'
   | 'etcd member'
   | 'taint'
+  | 'fence'
   | 'out of service'
   | 'Node'
   | 'find claims'

@@ -20,6 +20,7 @@ import { nextForCancelled, waysOutOf } from './ways-out.ts';
 import { explainTicket } from '../state/breakfix.ts';
 import { explainHolds } from '../holds/holds.ts';
 import { explainRecorded } from '../holds/hold.ts';
+import { fenceWaits } from './fence-waits.ts';
 
 /**
  * Returns everything in a cluster that is waiting now: what, why, until when, and the commands that work in this state.
@@ -43,6 +44,7 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
     ...quorumWaits(seen, now),
     ...(isFirst ? held : []),
     ...apiWaits(seen, now),
+    ...fenceWaits(state),
     ...state.operations.filter(({ phase }) => phase === 'Blocked').map((operation) => blockedWait(state, operation)),
     ...ofKind('Paused'),
     ...failureWaits(state),

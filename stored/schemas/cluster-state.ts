@@ -218,6 +218,7 @@ const noticeKind = exactly<NoticeKind>()(
     'RepairHeld',
     'HeldUp',
     'Draining',
+    'NotFenced',
     'FleetStopped',
     'MovedOn',
     'NotManaged',
@@ -264,6 +265,19 @@ export const stateFields = {
   alerts: z.array(machineAlert).exactOptional(),
   remediations: z.array(remediation).exactOptional(),
   storms: z.array(z.strictObject({ owner, endedAt: z.number() })).exactOptional(),
+  fences: z
+    .array(
+      z.strictObject({
+        machine: z.string(),
+        renewedAt: z.string(),
+        reasons: z.array(z.string()),
+        person: z.literal(true).exactOptional(),
+        since: z.number(),
+        vouchedBy: z.string().exactOptional(),
+      }),
+    )
+    .exactOptional(),
+  unguarded: z.strictObject({ machines: z.array(z.string()), since: z.number() }).exactOptional(),
   breakfix: z.array(breakfixTicket).exactOptional(),
   backupStale: backupStale.exactOptional(),
   backupSchedule: commandedSchedule.exactOptional(),

@@ -381,6 +381,7 @@ export const desiredCluster = objectOf<DesiredCluster>()({
   egress: clusterEgress.exactOptional(),
   firewall: firewall.exactOptional(),
   podEncryption: z.enum(['on', 'off', 'auto']).exactOptional(),
+  selfFencing: z.literal(true).exactOptional(),
   rotateKeys: rotateKeys.exactOptional(),
   secretsSeed: z.number().exactOptional(),
   runtime: runtime.exactOptional(),

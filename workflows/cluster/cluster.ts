@@ -37,6 +37,7 @@ import {
   backupStaleSignal,
   clusterQuery,
   deliverySignal,
+  fenceSignal,
   healthSignal,
   retriedSignal,
   scheduledPatchSignal,
@@ -53,6 +54,7 @@ import { SkipSignaller } from './start-steps.ts';
 import { reconcile } from './reconcile.ts';
 import { Failures } from './failures.ts';
 import { sendNewNotices } from './tell-people.ts';
+import { recordFence } from '../../domain/fencing/record-fence.ts';
 
 /**
  * Manages one cluster from its creation to its deletion, and is the only writer of its control plane. It accepts
@@ -71,6 +73,7 @@ export async function clusterWorkflow(input: ClusterWorkflowInput): Promise<Clus
   setHandler(stepReportSignal, (report) => inbox.signals.report(report));
   setHandler(deliverySignal, inbox.signals.handler(recordDelivery));
   setHandler(healthSignal, inbox.signals.handler(recordHealth));
+  setHandler(fenceSignal, inbox.signals.handler(recordFence));
   setHandler(autoscaleSignal, inbox.signals.handler(autoscale));
   setHandler(alertsSignal, inbox.signals.handler(recordAlerts));
   setHandler(backupStaleSignal, inbox.signals.handler(recordBackupStale));

@@ -71,7 +71,16 @@ async function startTelling(input: NoticeInput): Promise<void> {
 }
 
 /** Kinds of notices that a cluster can have several of at once. Their workflow IDs include the subject, such as a Machine name. */
-const ofSubjects: readonly NoticeKind[] = ['Blocked', 'MachineLost', 'DataLost', 'Breakfix', 'RepairHeld', 'HeldUp', 'Draining'];
+const ofSubjects: readonly NoticeKind[] = [
+  'Blocked',
+  'MachineLost',
+  'DataLost',
+  'Breakfix',
+  'RepairHeld',
+  'HeldUp',
+  'Draining',
+  'NotFenced',
+];
 
 function noticeWorkflowId(cluster: string, { kind, subject, since }: Notice): string {
   const which = ofSubjects.includes(kind) ? `${kind}-${subject.replace('/', '-')}` : kind;

@@ -14,6 +14,7 @@ import type { CommandAccepted } from '../../domain/commands/command.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import type { StepReport, StepView } from '../../domain/state/step.ts';
 import type { ReadReport } from '../../domain/backup/objects/api-resource.ts';
+import type { FenceReport } from '../../domain/state/fence.ts';
 
 /**
  * Messages between the CLI and the workflows, and between workflows. Their names must not change, because they are part
@@ -58,6 +59,9 @@ export const scheduledPatchSignal = defineSignal<[PatchRun]>('scheduledPatch');
 
 /** Sent by the worker's health check to a cluster workflow when the cluster's health has changed. Each report replaces the previous one. */
 export const healthSignal = defineSignal<[HealthReport]>('health');
+
+/** Sent by the worker to a cluster workflow when a fence waits, is done or has ended. */
+export const fenceSignal = defineSignal<[FenceReport]>('fence');
 
 /** Sent by the autoscaler to a cluster workflow to resize node groups. Users' changes, remediations and rollouts take precedence. */
 export const autoscaleSignal = defineSignal<[AutoscalerRequest]>('autoscale');

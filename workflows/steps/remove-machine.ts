@@ -49,17 +49,27 @@ export async function removeMachine(input: StepInput<'RemoveMachine'>): Promise<
       const saved = await run.skippable('audit log', ({ remote }) => remote.saveAuditLog({ ...task, paths: auditLogPaths(input.desired) }));
       run.warn(saved?.warnings ?? []);
     }
-    const { holds, toReinstall } = await run.phase('infrastructure', ({ quick }) =>
-      quick.deleteMachine({ ...task, mayLose: mayLose(input), ...defined({ hostFate: input.hostFate }) }),
-    );
+    const { holds, toReinstall, mayRun } = await deleteWithProof(input, run);
     if (toReinstall !== undefined) await CancellationScope.nonCancellable(() => startReinstall(toReinstall));
     // A control plane that has left etcd cannot return to service.
     if (holds !== undefined) return { putOff: describeNewData(holds), ...(isMember && { drained: true as const }) };
-    if (!isEmpty) await run.phase('out of service', ({ wait }) => wait.markOutOfService(task));
+    if (!isEmpty && mayRun === undefined) await run.phase('out of service', ({ wait }) => wait.markOutOfService(task));
     await deleteNode(input, run);
     await renewClaims(input, run);
     return toReinstall === undefined ? {} : { did: `host ${toReinstall} is being installed anew` };
   });
+}
+
+/** Deletes the Machine's infrastructure. If its host may still run a Pod that must not run twice, waits for the fence first. */
+async function deleteWithProof(input: StepInput<'RemoveMachine'>, run: StepRun) {
+  const task = machineTask(input);
+  for (;;) {
+    const deleted = await run.phase('infrastructure', ({ quick }) =>
+      quick.deleteMachine({ ...task, mayLose: mayLose(input), ...defined({ hostFate: input.hostFate }) }),
+    );
+    if (deleted.mayRun !== 'single Pods') return deleted;
+    await run.phase('fence', ({ draining }) => draining.awaitFence(task));
+  }
 }
 
 /** As in Cluster API, nodeDeletionTimeout counts from the start of the removal, and the Node gets up to ten seconds after a long drain. */

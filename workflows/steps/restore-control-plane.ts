@@ -87,7 +87,9 @@ async function updateRestoredNodes(input: StepInput<'RestoreControlPlane'>, run:
   }
   const inBreakfix = workersInBreakfix.map(({ name }) => name);
   const known = machines.filter(({ name }) => !recovery.lost.includes(name)).map(({ name }) => name);
-  await run.phase('Nodes of lost Machines', ({ quick }) => quick.deleteLostNodes({ ...scope, known, inBreakfix }));
+  const mayRun = [...machines.filter(({ name }) => !known.includes(name)), ...workersInBreakfix];
+  const onHosts = mayRun.filter(({ infrastructure }) => abilitiesOf(infrastructure).needsFencing).map(({ name }) => name);
+  await run.phase('Nodes of lost Machines', ({ quick }) => quick.deleteLostNodes({ ...scope, known, inBreakfix, onHosts }));
   const nodes = machines.filter((machine) => machine.phase !== 'Deleting' && !isDropped(input, machine)).map(({ name }) => name);
   await run.skippable('uncordon', ({ quick }) => quick.uncordonRestoredNodes({ ...scope, nodes }));
   for (const machine of controlPlanesOf(machines).filter(({ name }) => name !== input.machine && isReused(input, name))) {
