@@ -5,6 +5,7 @@ import type { NodeTaint } from '../domain/node/node-update.ts';
 import { applyObject, listObjects, storeObject, deleteClaim, deleteObject } from './rules/apply-objects.ts';
 import { backendIsUp, endpointAnswers } from './rules/endpoint.ts';
 import { deletePod, evictPod, listBudgets } from './rules/evict.ts';
+import { listLeases, returnToService, takeOutOfService } from './rules/fencing.ts';
 import { deleteMachine, ensureMachine, findMachine, isReachable, replaceMachine, restartMachine, setPower } from './rules/machines.ts';
 import { statusOf, isConnected, isHealthy, memberOf } from './rules/members.ts';
 import { claimPorts, releaseOtherPorts } from './rules/new-cluster.ts';
@@ -166,7 +167,9 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   ),
   markNotReady: onNode((node) => ({ ...node, ready: 'Unknown' })),
   taintBreakfix: onNode((node) => ({ ...node, taints: [...withoutTaint(node.taints), breakfixTaint] })),
-  declareOutOfService: onNode((node) => ({ ...node, outOfService: true })),
+  declareOutOfService: onNode((node, { marked }) => takeOutOfService(node, marked)),
+  returnToService: throughApi((cluster, { node }) => returnToService(cluster, node)),
+  listLeases: throughApi((cluster, { node }) => answer(cluster, listLeases(cluster, node))),
   deleteNode: throughApi((cluster, { node }) => done({ ...cluster, nodes: cluster.nodes.filter(({ name }) => name !== node) })),
   apply: throughApi((cluster, { objects, stored = [], network }) => {
     const applied = objects.reduce(applyObject, network === true ? withWorkloads(cluster, { networkAddon: true }) : cluster);

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { MemberState } from '../domain/backup/survivor.ts';
 import type { Budget } from '../domain/drain/blocking-budgets.ts';
 import type { DrainPod } from '../domain/drain/drain-pod.ts';
+import type { NodeLease } from '../domain/fencing/node-lease.ts';
 import type { WatchedNode } from '../domain/health/judge-nodes.ts';
 import type { SystemUpdates } from '../domain/hosts/system-updates.ts';
 import type { AddonRollout } from '../domain/addons/addon-rollout.ts';
@@ -160,7 +161,10 @@ const requests = {
   cordonNode: z.object({ ...node, unschedulable: z.boolean(), marked: z.boolean().exactOptional() }),
   markNotReady: z.object(node),
   taintBreakfix: z.object(node),
-  declareOutOfService: z.object(node),
+  /** Adds the out-of-service taint. Without `marked`, the taint is a person's, and returnToService leaves it. */
+  declareOutOfService: z.object({ ...node, marked: z.literal(true).exactOptional() }),
+  returnToService: z.object(node),
+  listLeases: z.object({ cluster, node: name.exactOptional() }),
   deleteNode: z.object(node),
   /**
    * Applies Kubernetes objects. The simulator acts on `objects`, and only keeps `stored` for listObjects to return. `network` is true if
@@ -285,6 +289,8 @@ type Answers = {
   listComponents: readonly ObservedComponent[];
   listAddonRollouts: readonly AddonRollout[];
   updateNode: boolean;
+  returnToService: boolean;
+  listLeases: readonly NodeLease[];
   listObjects: readonly StoredObject[];
   listPods: readonly ListedPod[];
   listPodsOfNamespace: readonly ListedPod[];

@@ -33,10 +33,12 @@ export function createSimulatedNodeMaintenance({ send }: SimulatorClient): NodeM
       await found(send('taintBreakfix', at(access, node), signal));
     },
     async taintOutOfService(access, node, signal) {
-      await found(send('declareOutOfService', at(access, node), signal));
+      await found(send('declareOutOfService', { ...at(access, node), marked: true }, signal));
       // The simulator keeps no time for a taint, because it releases the Node's Pods at once.
       return Date.now();
     },
+    returnToService: (access, node, signal) => send('returnToService', at(access, node), signal),
+    listLeases: ({ clusterUid }, node, signal) => send('listLeases', { cluster: clusterUid, ...defined({ node }) }, signal),
     // The simulator attaches no volumes.
     listAttachedVolumes: async () => [],
     async deleteClaim(access, { namespace, name }, signal) {

@@ -26,15 +26,17 @@ import type { createUptimeActivities } from '../../activities/entry/uptime-activ
 import type { createRiskActivities } from '../../activities/entry/risk-activities.ts';
 import { createBackupActivities } from '../../activities/entry/backup-activities.ts';
 import { createDrillActivities } from '../../activities/entry/drill-activities.ts';
+import type { createFenceActivities } from '../../activities/entry/fence-activities.ts';
 import { createJoinActivities } from '../../activities/provider-hosts/join.ts';
 import { createRehearsalActivities } from '../../activities/entry/rehearsal-activities.ts';
 import { isFinal } from '../../activities/runtime/final-error.ts';
 
-/** Backups run only in the simulated world. */
+/** Backups and fences run only in the simulated world. */
 type FakedHostActivities = Omit<
   HostActivities,
   keyof (ReturnType<typeof createBackupActivities> &
     ReturnType<typeof createDrillActivities> &
+    ReturnType<typeof createFenceActivities> &
     ReturnType<typeof createRehearsalActivities> &
     ReturnType<typeof createJoinActivities>)
 >;
@@ -187,6 +189,7 @@ function hostActivities(act: Act): FakedHostActivities {
     waitForVolumesDetached: answering('waitForVolumesDetached', { left: [] }),
     stopApiServer: answering('stopApiServer', { stopped: true }),
     markOutOfService: answering('markOutOfService', { left: [] }),
+    awaitFence: onMachine('awaitFence'),
     taintBreakfix: onMachine('taintBreakfix'),
     loadSecretsKey: async () => undefined,
     rewriteSecrets: async () => undefined,

@@ -39,7 +39,7 @@ test('a host whose cleaning was interrupted is given to no Machine until another
   const { inventory, host, runner, infrastructure, claim, state } = await open();
   const { signal } = new AbortController();
   await claim();
-  await host.cutClean(() => infrastructure.machines.delete(machine, signal));
+  await host.cutClean(async () => void (await infrastructure.machines.delete(machine, signal)));
   expect(await state()).toEqual({
     state: 'quarantined',
     reason: expect.stringMatching(/^the host could not be cleaned, so its old Pods may still run: /),

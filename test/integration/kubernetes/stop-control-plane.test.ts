@@ -15,7 +15,7 @@ function stop(attempt: number, answer: (target: SshTarget) => Promise<CommandRes
     keys: { list: notAsked },
     snapshots: { deliver: notAsked },
     bootstrapper: { stopControlPlane: answer },
-    maintenance: { deleteNode: notAsked, listPods: notAsked, deletePod: notAsked, uncordon: notAsked },
+    maintenance: { deleteNode: notAsked, listPods: notAsked, deletePod: notAsked, cordon: notAsked, uncordon: notAsked },
     workload: { listNodes: notAsked, readNodes: notAsked, listComponents: notAsked, moveEndpoint: notAsked, isServing: notAsked },
   });
   return new MockActivityEnvironment({ attempt }).run(() =>
