@@ -105,6 +105,7 @@ export const provisionerAnswerSchemas = {
     apiVersion,
     kind: z.literal('ListAnswer'),
     machines: z.array(z.object({ order, id: word, createdAt: z.iso.datetime({ offset: true }), address: address.optional() })),
+    answersPower: z.boolean().optional().describe('True if the program answers a PowerRequest. Otherwise it never gets one.'),
   }),
   CleanUpRequest: z.object({ apiVersion, kind: z.literal('CleanUpAnswer') }),
   PowerRequest: z.object({

@@ -50,7 +50,7 @@ export function createTrialActivities({ inventory, store, now }: Deps) {
 
   return {
     async makeTrialMachine(trial: Trial): Promise<{ readonly steps: readonly TrialStep[]; readonly shared: Record<string, unknown> }> {
-      const { pool, cluster, order, parameters, tags, signal, steps, step, countListed } = await begin(trial);
+      const { pool, cluster, order, ofPool, parameters, tags, signal, steps, step, countListed } = await begin(trial);
       const [login, firstHostKey, hostKey] = [createSshKey(order), createSshKey(order), createSshKey(order)];
       const userData = renderUserData({ user: pool.user, loginKey: login.publicKey, hostKey: firstHostKey });
       let shared: Record<string, unknown> = {};
@@ -108,6 +108,16 @@ export function createTrialActivities({ inventory, store, now }: Deps) {
           said,
         );
         return said;
+      });
+      await step('power', async () => {
+        const { answersPower } = await callProvisioner(pool, { kind: 'ListRequest', parameters, tags: ofPool }, signal);
+        if (answersPower !== true) return 'it does not switch machines';
+        const request = { parameters, tags: { ...ofPool, 'slipway-order': order }, shared, order, id: made.id };
+        for (const action of ['read', 'off', 'on'] as const) {
+          const { state } = await callProvisioner(pool, { kind: 'PowerRequest', ...request, action }, signal);
+          demand(state === (action === 'off' ? 'off' : 'on'), `after the action "${action}", it says that the machine is ${state}`);
+        }
+        return 'it switches the machine off and on';
       });
       return { steps, shared };
     },

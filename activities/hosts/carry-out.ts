@@ -70,7 +70,7 @@ export async function compareWithCloud(context: PoolContext): Promise<string> {
   const { inventory, pool, state, signal, now } = context;
   const at = now();
   try {
-    const machines = await listOfPool(inventory, context, signal);
+    const { machines, answersPower } = await listOfPool(inventory, context, signal);
     // Reads the pool's ordered machines again, because they may have changed during the provisioner's listing. A machine that appears in
     // either read counts as ordered.
     const after = (await inventory.pools.list({ pool: pool.name })).find(({ name }) => name === pool.name);
@@ -87,6 +87,7 @@ export async function compareWithCloud(context: PoolContext): Promise<string> {
       at,
       unknown: await inventory.pools.withoutReleased(machines.filter(({ order }) => !known.has(order))),
       missing: state.orders.filter(({ id, phase }) => phase === 'ready' && !listed.has(id)).map(({ id }) => id),
+      ...(answersPower && { answersPower }),
     });
     return `machines: ${machines.length}`;
   } catch (error) {
@@ -97,7 +98,7 @@ export async function compareWithCloud(context: PoolContext): Promise<string> {
       unknown: state.listing?.unknown ?? [],
       missing: [],
       failure: error.message,
-      ...defined({ isBlind }),
+      ...defined({ isBlind, answersPower: state.listing?.answersPower }),
     });
     throw error;
   }

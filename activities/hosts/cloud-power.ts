@@ -21,7 +21,8 @@ export function powerOfOrder(
 ): AskPower | undefined {
   const { provisioner } = pool;
   const { machine, cluster } = order;
-  if (machine === undefined || !isBuiltIn(provisioner.command)) return undefined;
+  // The built-in provisioners do not wait for a listing, so their clusters have power as soon as Slipway is upgraded.
+  if (machine === undefined || !(isBuiltIn(provisioner.command) || state.listing?.answersPower)) return undefined;
   const { installation = pools.installation, prepared } = state.uses.find((use) => use.cluster.uid === cluster.uid) ?? {};
   const request = { ...about({ installation, pool }, { order }), order: order.id, id: machine.id, shared: prepared?.shared ?? {} };
   return async (action, signal) => {

@@ -42,13 +42,14 @@ export async function listOfPool(
   { pools: { installation: own } }: Inventory,
   { pool, state }: { readonly pool: ProvisionedPool; readonly state: PoolState },
   signal: AbortSignal,
-): Promise<readonly ListedMachine[]> {
+): Promise<{ readonly machines: readonly ListedMachine[]; readonly answersPower: boolean }> {
   const request = { kind: 'ListRequest', ...about({ installation: own, pool }, {}) } as const;
-  const machines: ListedMachine[] = (await callProvisioner(pool, request, signal)).machines;
+  const answer = await callProvisioner(pool, request, signal);
+  const machines: ListedMachine[] = answer.machines;
   for (const { cluster, installation = own } of state.uses) {
     if (installation !== own) machines.push(...(await listOfCluster(pool, { cluster, installation }, signal)));
   }
-  return machines;
+  return { machines, answersPower: answer.answersPower === true };
 }
 
 /** True if a server at the host's address shows the host's key, which proves that the machine exists. */
@@ -78,12 +79,12 @@ export async function refuseBlindPool(inventory: Inventory, pool: ProvisionedPoo
   const state = (await inventory.pools.list()).find(({ name }) => name === pool.name);
   if (state === undefined || knownMachines(state).length === 0 || isDeepStrictEqual(await inventory.pools.load(pool.name), pool)) return;
   const timeout = AbortSignal.timeout(checkTimeoutMs);
-  const machines = await listOfPool(inventory, { pool, state }, AbortSignal.any([signal, timeout])).catch((error: unknown) => {
+  const listed = await listOfPool(inventory, { pool, state }, AbortSignal.any([signal, timeout])).catch((error: unknown) => {
     if (error instanceof ProvisionerError || timeout.aborted) return undefined;
     throw error;
   });
   const { seen: _ofStoredPool, ...unproven } = state;
-  const [reason] = machines === undefined ? [] : judgeListing(unproven, machines, Date.now()).reasons;
+  const [reason] = listed === undefined ? [] : judgeListing(unproven, listed.machines, Date.now()).reasons;
   if (reason !== undefined) throw new PoolRefusedError(`the changed ${reason}. No pool was changed.`);
 }
 
@@ -99,6 +100,7 @@ export async function forgetMachines(inventory: Inventory, name: string): Promis
   }
   const orders = knownMachines(state).map(({ id }) => id);
   await inventory.pools.noteGone(name, orders, state.savedAt);
-  await inventory.pools.saveListing(name, { at: 0, unknown: state.listing?.unknown ?? [], missing: [] });
+  const { unknown = [], answersPower } = state.listing ?? {};
+  await inventory.pools.saveListing(name, { at: 0, unknown, missing: [], ...defined({ answersPower }) });
   return true;
 }

@@ -102,6 +102,8 @@ export type PoolListing = {
   readonly failure?: string;
   /** Set if the provisioner has listed none of the pool's machines. Until it does, the pool makes and deletes nothing. */
   readonly isBlind?: true;
+  /** Set if the provisioner has said that it answers a PowerRequest. A failed listing keeps it. */
+  readonly answersPower?: true;
 };
 
 /** A host pool and its ordered machines. Omits the provisioner's command and environment, so that it is safe in Temporal's histories. */

@@ -44,7 +44,7 @@ async function serve(request: ProvisionerRequest): Promise<object> {
       const machines = (await api.list('servers', request.tags)).flatMap(({ id, created, labels: { 'slipway-order': order } }) =>
         order === undefined ? [] : [{ order, id: String(id), createdAt: created }],
       );
-      return { kind: 'ListAnswer', machines };
+      return { kind: 'ListAnswer', machines, answersPower: true };
     }
     case 'DeleteRequest':
       await api.remove('servers', request.tags);

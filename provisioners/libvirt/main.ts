@@ -25,7 +25,7 @@ async function serve(request: ProvisionerRequest): Promise<object> {
       }
       return { kind: 'CreateAnswer', ...(await createMachine(virsh, request, check(parametersSchema, request.parameters, INVALID))) };
     case 'ListRequest':
-      return { kind: 'ListAnswer', machines: await listMachines(virsh, request.tags) };
+      return { kind: 'ListAnswer', machines: await listMachines(virsh, request.tags), answersPower: true };
     case 'DeleteRequest':
       await deleteMachine(virsh, request.tags);
       return { kind: 'DeleteAnswer' };

@@ -27,7 +27,7 @@ async function serve(request: ProvisionerRequest): Promise<object> {
       }
       return { kind: 'CreateAnswer', ...(await createMachine(api, request, check(parametersSchema, request.parameters, INVALID))) };
     case 'ListRequest':
-      return { kind: 'ListAnswer', machines: await listMachines(api, request.tags) };
+      return { kind: 'ListAnswer', machines: await listMachines(api, request.tags), answersPower: true };
     case 'DeleteRequest':
       await deleteMachine(api, request);
       return { kind: 'DeleteAnswer' };

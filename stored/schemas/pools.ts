@@ -62,6 +62,7 @@ export const poolListing = objectOf<PoolListing>()({
   missing: lines,
   failure: z.string().exactOptional(),
   isBlind: flag,
+  answersPower: flag,
 });
 
 export const jumpLogin = objectOf<JumpLogin>()({

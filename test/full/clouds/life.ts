@@ -41,7 +41,9 @@ export async function liveInCloud(first: Installation, { env, listEverything, de
 
   await generate(releaseBefore, 0);
   await first.succeed(['host', 'import', '-f', file], { env });
-  note(await first.succeed(['host', 'try', `pool/${cluster}`, '--endpoint', '--yes']));
+  const tried = await first.succeed(['host', 'try', `pool/${cluster}`, '--endpoint', '--yes']);
+  note(tried);
+  expect(tried).toContain('it switches the machine off and on');
   expect(listEverything()).toEqual([]);
   expect(await first.run(['plan', '-f', file], { env })).toMatchObject({ code: 1, stdout: expect.stringContaining(paidFor) });
 

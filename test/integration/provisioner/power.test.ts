@@ -150,3 +150,33 @@ test('a provisioner that does not say that it knows power gets no PowerRequest, 
   await expect(machines.restart({ ...ofMachine, since: 0 }, signal)).rejects.toMatchObject({ name: 'HostOutOfReachError' });
   expect(await countAsked()).toBe(0);
 });
+
+const answering = (state: string) => `answer '"PowerAnswer", "state": "${state}"'`;
+const knowingPower = {
+  ListRequest: `answer '"ListAnswer", "answersPower": true, "machines": [{"order": "${name}", "id": "i-1", "createdAt": "2026-01-02T03:04:05Z"}]'`,
+};
+
+test('a provisioner that says so in its listing is asked for power, also after a listing has failed', async () => {
+  const { inventory, host, write } = await openFileCloud({ ...knowingPower, PowerRequest: answering('off') });
+  expect(await readPower(inventory, host, signal)).toBe('off');
+  await write('ListRequest', 'exit 1');
+  await inventory.pools.expireListing('cloud', name);
+  await expect.poll(async () => (await inventory.pools.list())[0]?.listing?.failure).toBeDefined();
+  await write('PowerRequest', answering('stopped'));
+  await expect(readPower(inventory, host, signal)).rejects.toThrow('gave an answer that is not valid');
+});
+
+test('a provisioner that is slower than the health check is asked once, and later checks get its answer', async () => {
+  const slow = `until rm go; do sleep 0.05; done; ${answering('off')}`;
+  const { look, write, countAsked, world } = await openFileCloud({ ...knowingPower, PowerRequest: slow });
+  const glance = () => look(AbortSignal.timeout(200));
+  expect([await glance(), await glance()]).toEqual([silent, silent]);
+  await expect.poll(countAsked).toBe(1);
+  await write('go', '');
+  await expect.poll(glance).toBe('stopped');
+  expect(await glance()).toBe('stopped');
+  world.skippedMs = 30_000;
+  expect(await glance()).toBe(silent);
+  await write('go', '');
+  expect(await look()).toBe('stopped');
+});
