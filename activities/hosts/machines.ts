@@ -31,7 +31,7 @@ import type { HostDeps } from './inventory.ts';
 import { quarantineActor, quarantineFor, setQuarantine } from './quarantine.ts';
 import { createRecentPower } from './recent-power.ts';
 import { restartHost, switchOn } from './restart-host.ts';
-import { answers, answerTimeoutMs, createRunOnHost, findArchitecture } from './run-on-host.ts';
+import { answerTimeoutMs, createRunOnHost, findArchitecture, whoAnswers } from './run-on-host.ts';
 import type { HostSoftware, SoftwareFile } from './software.ts';
 import { discardHost } from './order-hosts.ts';
 import { lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
@@ -69,7 +69,7 @@ export function createHostMachines(
   const { inventory, runner, software, now } = deps;
 
   const [runOn, deliver] = [createRunOnHost(runner), createSoftwareSpreader(deps)];
-  const power = createRecentPower(inventory, now);
+  const recentPower = createRecentPower(inventory, now);
 
   const describeMachine = async (cluster: ClusterIdentity, machine: string): Promise<FormerMachine> => ({
     cluster,
@@ -239,7 +239,7 @@ export function createHostMachines(
     async restart({ cluster, machine, since, keepsPower }, signal) {
       const entry = await findHostOf(inventory, cluster, machine);
       if (entry === undefined) return;
-      power.forget(entry.host);
+      recentPower.forget(entry.host);
       await restartHost({ runner, inventory, now }, { host: entry.host, since, signal, ...defined({ keepsPower }) });
     },
     async delete({ cluster, machine, machineUid, madeAgain, isDiscarded, needsProof }, signal) {
@@ -275,12 +275,12 @@ export function createHostMachines(
       return (await inventory.list()).find(isWaiting)?.host.name;
     },
     async list(cluster, signal) {
-      return (await Promise.all((await inventory.listOf(cluster)).map((entry) => observe({ runner, power }, entry, signal)))).flat();
+      return (await Promise.all((await inventory.listOf(cluster)).map((entry) => observe({ runner, recentPower }, entry, signal)))).flat();
     },
   };
 }
 
-type Observer = Pick<HostDeps, 'runner'> & { readonly power: ReturnType<typeof createRecentPower> };
+type Observer = Pick<HostDeps, 'runner'> & { readonly recentPower: ReturnType<typeof createRecentPower> };
 
 async function observe(deps: Observer, { host, claim }: HostEntry, signal: AbortSignal): Promise<readonly ObservedMachine[]> {
   if (claim?.machine === undefined || claim.made === undefined) return [];
@@ -301,22 +301,25 @@ async function observe(deps: Observer, { host, claim }: HostEntry, signal: Abort
 }
 
 /**
- * Returns whether a Machine's host runs. A timeout, a failing jump host, power command or provisioner makes only this host's state unknown and does not throw, so
- * that the states of the other hosts are still reported.
+ * Returns whether a Machine's host runs. A timeout, or a failing jump host, power command or provisioner, makes only this host's state
+ * unknown and does not throw, so that the states of the other hosts are still reported.
  */
 async function lookAtState(
-  { runner, power }: Observer,
+  { runner, recentPower }: Observer,
   host: Host,
   signal: AbortSignal,
 ): Promise<Pick<ObservedMachine, 'state' | 'unknown'>> {
   const silent = `host ${host.name} did not answer SSH within ${answerTimeoutMs / 1000} s`;
   try {
-    if (await answers(runner, host, signal)) {
-      power.forget(host);
+    const who = await whoAnswers(runner, host, signal);
+    // A cloud gives a deleted server's address to another one.
+    if (who === 'host' || (who === 'stranger' && host.ordered === undefined)) {
+      recentPower.forget(host);
       return { state: 'running' };
     }
-    const state = await power.read(host, signal);
+    const state = await recentPower.read(host, signal);
     if (state === 'off' || state === 'gone') return { state: state === 'off' ? 'stopped' : 'absent' };
+    if (who === 'stranger') return { state: 'running' };
   } catch (error) {
     if (error instanceof SshJumpHostError) return { state: 'running', unknown: error.cause.problem };
     if (error instanceof HostPowerError) return { state: 'running', unknown: `${silent}; ${error.message}` };

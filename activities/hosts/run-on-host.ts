@@ -54,12 +54,18 @@ export const answerTimeoutMs = 5_000;
  * @throws SshJumpHostError, instead of returning false, so that callers do not power-cycle a host whose jump host has failed
  */
 export async function answers(runner: Pick<CommandRunner, 'run'>, host: Host, signal: AbortSignal, script = 'true'): Promise<boolean> {
+  return (await whoAnswers(runner, host, signal, script)) !== 'nobody';
+}
+
+/** Returns `stranger` if the server at the host's address shows another host key. @throws SshJumpHostError */
+export async function whoAnswers(runner: Pick<CommandRunner, 'run'>, host: Host, signal: AbortSignal, script = 'true') {
   try {
     await runner.run(hostTarget(host), script, { signal, timeoutMs: answerTimeoutMs });
-    return true;
+    return 'host';
   } catch (error) {
     if (!(error instanceof SshError) || error instanceof SshJumpHostError) throw error;
-    return error instanceof HostKeyChangedError || error instanceof SshAuthenticationError;
+    if (error instanceof HostKeyChangedError) return 'stranger';
+    return error instanceof SshAuthenticationError ? 'host' : 'nobody';
   }
 }
 

@@ -6,7 +6,7 @@ import { createHostMachines } from '../../../activities/hosts/machines.ts';
 import { canSetPower, readPower, setPower } from '../../../activities/hosts/power.ts';
 import { about } from '../../../activities/hosts/see-machines.ts';
 import type { CommandRunner } from '../../../activities/seams/command-runner.ts';
-import { SshConnectionLostError } from '../../../activities/ssh/errors.ts';
+import { HostKeyChangedError, SshConnectionLostError } from '../../../activities/ssh/errors.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import type { ProvisionedPool } from '../../../api/host-pool.ts';
 import { preparationHash } from '../../../domain/hosts/order.ts';
@@ -29,8 +29,10 @@ const allocation = { host: 'local', loadBalancerAddress: '', apiServerHost: '', 
 const ofMachine = { cluster, allocation, machine: 'w-1', machineUid: 'u' };
 const toEnv = (values: Readonly<Record<string, string>>) => Object.entries(values).map(([key, value]) => ({ name: key, value }));
 
+const newWorld = () => ({ answers: false, hasOtherKey: false, skippedMs: 0 });
+
 /** Lets the pool's provisioner make one machine, and stores it as a host in use. Its SSH answers only while `world.answers` is set. */
-async function openPool(pool: ProvisionedPool, { isLoadBalancer = false, world = { answers: false, skippedMs: 0 } } = {}) {
+async function openPool(pool: ProvisionedPool, { isLoadBalancer = false, world = newWorld() } = {}) {
   const { inventory, folder, runner: real } = await openInventory();
   const { pools } = inventory;
   const request = { ...about({ installation: pools.installation, pool }, { cluster }), cluster: { ...cluster, ...desired.network } };
@@ -57,6 +59,7 @@ async function openPool(pool: ProvisionedPool, { isLoadBalancer = false, world =
   if (!isLoadBalancer) await inventory.noteMade(name, ofMachine, { uid: 'u', role: 'worker', owner: 'md', version: 'v1.34.4' });
 
   const run: CommandRunner['run'] = async (target) => {
+    if (world.hasOtherKey) throw new HostKeyChangedError({ target, expected: 'a', got: 'b' });
     if (!world.answers) throw new SshConnectionLostError({ target, reason: 'it is silent', outcome: 'unknown' });
     return { exitCode: 0, stdout: '', stderr: '' };
   };
@@ -80,7 +83,7 @@ async function openPool(pool: ProvisionedPool, { isLoadBalancer = false, world =
 }
 
 async function openHetzner(options: { readonly isLoadBalancer?: true } = {}) {
-  const world = { answers: false, skippedMs: 0 };
+  const world = newWorld();
   const switched: string[] = [];
   const note = (to: 'on' | 'off') => async () => {
     switched.push(to);
@@ -164,6 +167,15 @@ test('a provisioner that says so in its listing is asked for power, also after a
   await expect.poll(async () => (await inventory.pools.list())[0]?.listing?.failure).toBeDefined();
   await write('PowerRequest', answering('stopped'));
   await expect(readPower(inventory, host, signal)).rejects.toThrow('gave an answer that is not valid');
+});
+
+test('a deleted server is absent although another one answers at its address', async () => {
+  const { look, write, world } = await openFileCloud({ ...knowingPower, PowerRequest: answering('on') });
+  world.hasOtherKey = true;
+  expect(await look()).toBe('running');
+  await write('PowerRequest', answering('gone'));
+  world.skippedMs = 30_000;
+  expect(await look()).toBe('absent');
 });
 
 test('a provisioner that is slower than the health check is asked once, and later checks get its answer', async () => {
