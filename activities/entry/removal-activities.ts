@@ -142,7 +142,6 @@ export function createRemovalActivities(
       for (;;) {
         const pods = await listUnfenced(task, signal);
         if (pods.length === 0) return;
-        await markDeleted({ maintenance, access: apiAccess(task), signal }, pods);
         reportProgress({ phase: 'fence', waitingFor: `proof that its host has stopped ${pods.slice(0, 3).map(nameOf).join(', ')}` });
         await sleep(5 * pollMs, undefined, { signal });
         const { ssh, power } = (await provider.machines.lookAtHost?.(task, signal)) ?? {};
@@ -180,7 +179,10 @@ export function createRemovalActivities(
       const isDiscarded = machine.ordered !== undefined && machine.deletion !== undefined ? (true as const) : undefined;
       const toReinstall = hostFate && (await provider.machines.setHostAside?.({ ...machineOf(task), hostFate }, cancellationSignal()));
       const mayHavePods = mayLose !== undefined && abilitiesOf(machine.infrastructure).needsFencing === true;
-      const needsProof = (mayHavePods && (await listUnfenced(task, cancellationSignal())).length > 0) || undefined;
+      const unfenced = mayHavePods ? await listUnfenced(task, cancellationSignal()) : [];
+      // Comes before the look at the power, so that a host that is switched on afterwards does not start a Pod that the drain has left.
+      await markDeleted({ maintenance, access: apiAccess(task), signal: cancellationSignal() }, unfenced);
+      const needsProof = unfenced.length > 0 || undefined;
       const request = { ...machineOf(task), ...defined({ madeAgain, isDiscarded, needsProof }) };
       const isSilent = (await provider.machines.delete(request, cancellationSignal())) === 'mayRun';
       if (isSilent && needsProof) return { mayRun: 'single Pods' };
