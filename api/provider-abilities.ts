@@ -24,7 +24,7 @@ export type ProviderAbilities = {
 
 const abilities: Readonly<Record<ProviderName, ProviderAbilities>> = {
   docker: { versions: 'built', hasShell: true, hasApi: true, startCommand: 'docker start' },
-  simulator: { versions: 'any', hasShell: false, hasApi: false, upgradesInPlace: true, takesPatches: true },
+  simulator: { versions: 'any', hasShell: false, hasApi: false, upgradesInPlace: true, takesPatches: true, needsFencing: true },
   ssh: {
     versions: 'built',
     hasShell: true,

@@ -5,8 +5,18 @@ import type { NodeTaint } from '../domain/node/node-update.ts';
 import { applyObject, listObjects, storeObject, deleteClaim, deleteObject } from './rules/apply-objects.ts';
 import { backendIsUp, endpointAnswers } from './rules/endpoint.ts';
 import { deletePod, evictPod, listBudgets } from './rules/evict.ts';
-import { listLeases, returnToService, takeOutOfService } from './rules/fencing.ts';
-import { deleteMachine, ensureMachine, findMachine, isReachable, replaceMachine, restartMachine, setPower } from './rules/machines.ts';
+import { listLeases, lookAtHost, returnToService, takeOutOfService } from './rules/fencing.ts';
+import {
+  deleteMachine,
+  ensureMachine,
+  findMachine,
+  isKnownOff,
+  isReachable,
+  isSilent,
+  replaceMachine,
+  restartMachine,
+  setPower,
+} from './rules/machines.ts';
 import { statusOf, isConnected, isHealthy, memberOf } from './rules/members.ts';
 import { claimPorts, releaseOtherPorts } from './rules/new-cluster.ts';
 import { conditionsOf, describeNode, kubeletReports, replaceNode, registerNode } from './rules/nodes.ts';
@@ -70,8 +80,13 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
     const made = ensureMachine({ ...cluster, network: true }, { name, ...facts, timing, earlierRuns: [] });
     return made.refused === undefined ? answer(made.cluster, observe(made.value)) : made;
   },
-  restartMachine: (cluster, { machine: name, uid, since }) => done(restartMachine(cluster, { name, uid, since })),
-  deleteMachine: (cluster, { machine: name, uid }) => done(deleteMachine(cluster, { name, uid })),
+  restartMachine: (cluster, { machine: name, uid, since }) => restartMachine(cluster, { name, uid, since }),
+  deleteMachine: (cluster, { machine: name, ...request }) => deleteMachine(cluster, { name, ...request }),
+  lookAtHost: (cluster, { machine }) => answer(cluster, lookAtHost(cluster, machine)),
+  cutPower: (cluster, { machine }) =>
+    findMachine(cluster, machine)?.lacksPowerCommand === true
+      ? refuse(cluster, 'HostPowerError', `Machine ${machine} has no power command. Nothing was changed.`)
+      : done(setPower(cluster, machine, false)),
   listMachines: (cluster) => answer(cluster, cluster.machines.map(observe)),
 
   waitForSsh: (cluster, { machine: name }) => {
@@ -190,6 +205,8 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   'control/read': (cluster) => answer(cluster, cluster),
   'control/setPower': (cluster, { machine, on }) => done(setPower(cluster, machine, on)),
   'control/setPartitioned': onMachine((machine, { partitioned }) => ({ ...machine, partitioned })),
+  'control/setFrozen': onMachine((machine, { frozen }) => ({ ...machine, frozen: frozen && machine.power.on })),
+  'control/setPowerCommand': onMachine((machine, { has }) => ({ ...machine, lacksPowerCommand: !has })),
   'control/removeNetworkAddon': (cluster) => done(withWorkloads(cluster, { networkAddon: false })),
   'control/removeKubeadmConfig': (cluster) => done(withWorkloads(cluster, { kubeadmConfig: false })),
   /** The kubelet stays stopped until the kubelet service or the Machine is restarted. */
@@ -225,9 +242,11 @@ function observeBackend(cluster: SimulatedCluster, backend: LoadBalancerBackend)
   return { name, address, port, state: backendIsUp(cluster, backend) ? 'up' : 'down' } as const;
 }
 
-function observe({ name, uid, role, owner, version, address, sshPort, failureDomain, power }: SimulatedMachine) {
+function observe(machine: SimulatedMachine) {
+  const { name, uid, role, owner, version, address, sshPort, failureDomain } = machine;
   const facts = { machine: name, machineUid: uid, role, owner, version, address, sshPort, ...defined({ failureDomain }) };
-  return { ...facts, state: power.on ? 'running' : 'stopped' } as const;
+  if (isKnownOff(machine)) return { ...facts, state: 'stopped' } as const;
+  return { ...facts, state: 'running', ...(isSilent(machine) && { unknown: `Machine ${name} does not answer SSH` }) } as const;
 }
 
 /** Returns a Pod as the API shows it. `deletingSince` is in simulated time; server.ts converts it to real time. */

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { MemberState } from '../domain/backup/survivor.ts';
 import type { Budget } from '../domain/drain/blocking-budgets.ts';
 import type { DrainPod } from '../domain/drain/drain-pod.ts';
+import type { HostSigns } from '../domain/fencing/decide-fence.ts';
 import type { NodeLease } from '../domain/fencing/node-lease.ts';
 import type { WatchedNode } from '../domain/health/judge-nodes.ts';
 import type { SystemUpdates } from '../domain/hosts/system-updates.ts';
@@ -27,7 +28,7 @@ const provisioning = z.object({ startupMilliseconds: milliseconds, startupJitter
 /** Kubernetes objects that the simulator understands. */
 const workloadObject = z.discriminatedUnion('kind', [
   z.object({
-    kind: z.enum(['Deployment', 'DaemonSet', 'Pod']),
+    kind: z.enum(['Deployment', 'StatefulSet', 'DaemonSet', 'Pod']),
     namespace: name,
     name,
     replicas: z.number().int().min(0).max(1000),
@@ -35,6 +36,7 @@ const workloadObject = z.discriminatedUnion('kind', [
     emptyDir: z.boolean(),
     graceSeconds: z.number().min(0).max(86_400),
     node: name.exactOptional(),
+    onControlPlane: z.literal(true).exactOptional(),
   }),
   z.object({
     kind: z.literal('PodDisruptionBudget'),
@@ -106,7 +108,10 @@ const requests = {
   }),
   /** Restarts a Machine. `since` identifies the attempt: repeated requests with the same value restart it only once. */
   restartMachine: z.object({ ...machine, uid: name, since: z.number() }),
-  deleteMachine: z.object({ ...machine, uid: name }),
+  /** Answers true if the Machine may run on, because it is silent and not known to be off. With `needsProof`, it then stays. */
+  deleteMachine: z.object({ ...machine, uid: name, needsProof: z.literal(true).exactOptional() }),
+  lookAtHost: z.object(machine),
+  cutPower: z.object(machine),
   listMachines: z.object({ cluster }),
   deleteCluster: z.object({ cluster }),
 
@@ -192,6 +197,8 @@ const requests = {
   'control/list': z.object({}),
   'control/setPower': z.object({ ...machine, on: z.boolean() }),
   'control/setPartitioned': z.object({ ...machine, partitioned: z.boolean() }),
+  'control/setFrozen': z.object({ ...machine, frozen: z.boolean() }),
+  'control/setPowerCommand': z.object({ ...machine, has: z.boolean() }),
   'control/removeNetworkAddon': z.object({ cluster }),
   'control/removeKubeadmConfig': z.object({ cluster }),
   'control/stopKubelet': z.object(machine),
@@ -258,7 +265,11 @@ export type Eviction = {
 };
 
 type Snapshot = { readonly revision: number; readonly values: Readonly<Record<string, string>> };
-type ListedMachine = Omit<RequestOf<'ensureMachine'>, 'cluster' | 'uid' | 'times'> & { machineUid: string; state: 'running' | 'stopped' };
+type ListedMachine = Omit<RequestOf<'ensureMachine'>, 'cluster' | 'uid' | 'times'> & {
+  machineUid: string;
+  state: 'running' | 'stopped';
+  unknown?: string;
+};
 type ListedPod = Pick<DrainPod, 'namespace' | 'name' | 'node' | 'labels' | 'emptyDir' | 'deletingSince'> & { readonly owner: string };
 
 /** Types of the simulator's answers, by operation. The compiler checks the simulator's handlers and the workers' calls against them. */
@@ -268,6 +279,8 @@ type Answers = {
   countFree: number;
   listBackends: readonly { name: string; address: string; port: number; state: 'up' | 'down' }[];
   ensureMachine: ListedMachine;
+  deleteMachine: boolean;
+  lookAtHost: HostSigns;
   listMachines: readonly ListedMachine[];
   deleteCluster: { removed: readonly string[] };
   waitForSsh: Waited<unknown>;

@@ -14,7 +14,7 @@ export class SimulatedRefusalError extends Error {
   constructor(refused: { readonly name: string; readonly message: string }) {
     super(refused.message);
     this.name = refused.name;
-    this.isFinal = ['OwnedByAnotherError', 'FencedAttemptError', 'ClusterDeletedError'].includes(refused.name);
+    this.isFinal = ['OwnedByAnotherError', 'FencedAttemptError', 'ClusterDeletedError', 'HostOutOfReachError'].includes(refused.name);
   }
 }
 

@@ -66,7 +66,7 @@ function toDrainPod({ namespace, name, node, labels, owner, emptyDir, deletingSi
     namespace,
     name,
     uid: `${namespace}/${name}`,
-    ...(owner === 'ReplicaSet' || owner === 'DaemonSet' ? { controller: { kind: owner, name: name.replace(/-\d+$/, '') } } : {}),
+    ...(owner !== 'none' && owner !== 'StaticPod' ? { controller: { kind: owner, name: name.replace(/-\d+$/, '') } } : {}),
     mirror: owner === 'StaticPod',
     emptyDir,
     phase: 'Running',

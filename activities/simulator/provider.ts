@@ -63,8 +63,16 @@ function createSimulatedMachines({ send }: SimulatorClient): Machines {
     async restart({ cluster, machine, machineUid, since }, signal) {
       await send('restartMachine', { cluster: cluster.uid, machine, uid: machineUid, since }, signal);
     },
-    async delete({ cluster, machine, machineUid }, signal) {
-      await send('deleteMachine', { cluster: cluster.uid, machine, uid: machineUid }, signal);
+    async delete({ cluster, machine, machineUid, needsProof }, signal) {
+      const mayRun = await send('deleteMachine', { cluster: cluster.uid, machine, uid: machineUid, ...defined({ needsProof }) }, signal);
+      return mayRun ? 'mayRun' : undefined;
+    },
+    async lookAtHost({ cluster, machine, onlyPower }, signal) {
+      const signs = await send('lookAtHost', { cluster: cluster.uid, machine: machine.name }, signal);
+      return onlyPower ? { ...signs, ssh: 'silent' } : signs;
+    },
+    async cutPower({ cluster, machine }, signal) {
+      await send('cutPower', { cluster: cluster.uid, machine: machine.name }, signal);
     },
     list: (cluster, signal) => send('listMachines', { cluster: cluster.uid }, signal),
   };

@@ -7,11 +7,12 @@ const anyObject = z.object({ kind: z.string(), metadata: z.object({ name: z.stri
 const podSpec = z.object({
   terminationGracePeriodSeconds: z.number().default(30),
   nodeName: z.string().optional(),
+  nodeSelector: z.record(z.string(), z.string()).default({}),
   volumes: z.array(z.looseObject({ emptyDir: z.unknown().optional() })).default([]),
 });
 const labels = z.record(z.string(), z.string()).default({});
 const controller = z.object({
-  kind: z.enum(['Deployment', 'DaemonSet']),
+  kind: z.enum(['Deployment', 'StatefulSet', 'DaemonSet']),
   metadata,
   spec: z.object({ replicas: z.number().default(1), template: z.object({ metadata: z.object({ labels }).prefault({}), spec: podSpec }) }),
 });
@@ -37,6 +38,7 @@ export function readWorkloadObject(value: unknown): WorkloadObject | undefined {
       replicas: spec.replicas,
       labels: spec.template.metadata.labels,
       ...podFacts(spec.template.spec),
+      ...('node-role.kubernetes.io/control-plane' in spec.template.spec.nodeSelector && { onControlPlane: true }),
     };
   }
   const single = pod.safeParse(value).data;

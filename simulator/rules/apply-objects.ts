@@ -22,6 +22,7 @@ export function applyObject(cluster: SimulatedCluster, object: WorkloadObject): 
       return withWorkloads(remembered, { budgets: [...others, budget] });
     }
     case 'Deployment':
+    case 'StatefulSet':
     case 'DaemonSet': {
       const { node: _node, ...rest } = object;
       const controller: Controller = { ...rest, kind: object.kind };

@@ -83,7 +83,7 @@ function count(cluster: SimulatedCluster, budget: DisruptionBudget): Readonly<Re
   const { pods, controllers } = cluster.workloads;
   const healthy = pods.filter((pod) => covers(budget, pod) && isHealthyPod(cluster, pod)).length;
   const owned = controllers.filter(
-    ({ kind, namespace, labels }) => kind === 'Deployment' && namespace === budget.namespace && isSubset(budget.selector, labels),
+    ({ kind, namespace, labels }) => kind !== 'DaemonSet' && namespace === budget.namespace && isSubset(budget.selector, labels),
   );
   const bare = pods.filter((pod) => covers(budget, pod) && pod.controller === undefined).length;
   const expected = owned.reduce((sum, { replicas }) => sum + replicas, bare);

@@ -1,5 +1,7 @@
+import type { HostSigns } from '../../domain/fencing/decide-fence.ts';
 import { FENCED_ANNOTATION, isFenced, type NodeLease } from '../../domain/fencing/node-lease.ts';
 import { findByName } from './find-by-name.ts';
+import { findMachine, isReachable } from './machines.ts';
 import { replaceNode } from './nodes.ts';
 import { answer, type Outcome } from './outcome.ts';
 import type { SimulatedCluster, SimulatedNode } from './state.ts';
@@ -9,6 +11,13 @@ export function listLeases({ nodes, at }: SimulatedCluster, node: string | undef
   return nodes
     .filter(({ name }) => node === undefined || name === node)
     .map(({ name, silentSince = at }) => ({ node: name, renewedAt: `${silentSince}`, version: `${silentSince}`, readAt: `${at}` }));
+}
+
+export function lookAtHost(cluster: SimulatedCluster, name: string): HostSigns {
+  const machine = findMachine(cluster, name);
+  if (machine === undefined) return { ssh: 'unknown', power: 'unknown', problem: 'the simulator has no machine for it' };
+  const ssh = isReachable(cluster, machine) ? 'answers' : 'silent';
+  return machine.lacksPowerCommand === true ? { ssh } : { ssh, power: machine.power.on ? 'on' : 'off' };
 }
 
 /** Adds the out-of-service taint. With `marked`, also Slipway's annotation, unless a person has set the taint before. */

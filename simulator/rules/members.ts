@@ -1,4 +1,5 @@
 import { etcdOf } from '../../domain/version/etcd-upgrade.ts';
+import { isOnline } from './machines.ts';
 import { promotableShare, protocolTimes } from './timing.ts';
 import type { EtcdMemberState, SimulatedCluster, SimulatedMachine } from './state.ts';
 
@@ -22,7 +23,7 @@ export function memberOf(cluster: SimulatedCluster, machine: SimulatedMachine): 
 /** True if the member's process runs and its peers can reach it. */
 export function isConnected(cluster: SimulatedCluster, member: EtcdMemberState): boolean {
   const machine = machineOf(cluster, member.id);
-  return machine !== undefined && machine.power.on && !machine.partitioned && (machine.etcd?.upAt ?? Infinity) <= cluster.at;
+  return machine !== undefined && isOnline(machine) && (machine.etcd?.upAt ?? Infinity) <= cluster.at;
 }
 
 /** True if enough voting members are connected to elect a leader. */

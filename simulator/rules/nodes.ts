@@ -1,6 +1,6 @@
 import type { NodeCondition } from '../../domain/state/observation.ts';
 import { endpointAnswers } from './endpoint.ts';
-import { findMachine } from './machines.ts';
+import { findMachine, isOnline } from './machines.ts';
 import { protocolTimes } from './timing.ts';
 import type { SimulatedCluster, SimulatedMachine, SimulatedNode } from './state.ts';
 
@@ -43,9 +43,9 @@ export function replaceNode(cluster: SimulatedCluster, node: SimulatedNode): Sim
 }
 
 /** True if the Node's kubelet runs and reaches the API. */
-export function kubeletReports(cluster: SimulatedCluster, node: SimulatedNode): boolean {
+export function kubeletReports(cluster: SimulatedCluster, node: Pick<SimulatedNode, 'name'>): boolean {
   const machine = findMachine(cluster, node.name);
-  return machine !== undefined && machine.power.on && !machine.partitioned && (machine.kubelet?.upAt ?? Infinity) <= cluster.at;
+  return machine !== undefined && isOnline(machine) && (machine.kubelet?.upAt ?? Infinity) <= cluster.at;
 }
 
 /**

@@ -12,7 +12,8 @@ export function updatePods(cluster: SimulatedCluster): SimulatedCluster {
   if (pods.length + controllers.length === 0 || !endpointAnswers(cluster)) return cluster;
   const living = pods.filter((pod) => !hasEnded(cluster, pod));
   const ended = living.length === pods.length ? cluster : withWorkloads(cluster, { pods: living });
-  return schedulePods(controllers.reduce(keepReplicas, ended));
+  const kept = controllers.reduce(keepReplicas, ended);
+  return kept.workloads.pods.reduce(schedulePod, kept);
 }
 
 export function withWorkloads(cluster: SimulatedCluster, change: Partial<Workloads>): SimulatedCluster {
@@ -24,38 +25,46 @@ function nodeOf(cluster: SimulatedCluster, pod: SimulatedPod): SimulatedNode | u
 }
 
 /**
- * True if a simulated Pod is gone. A Pod disappears with its Node. A terminating Pod also disappears if its Node is out of service, or once
- * its grace period is over and its kubelet reports.
+ * True if a simulated Pod is gone. A Pod disappears with its Node, or if that is out of service, which only a DaemonSet's Pod tolerates. A
+ * terminating Pod also disappears once its grace period is over and its kubelet reports.
  */
 function hasEnded(cluster: SimulatedCluster, pod: SimulatedPod): boolean {
   if (pod.node === undefined) return pod.terminatingSince !== undefined;
   const node = nodeOf(cluster, pod);
   if (node === undefined) return true;
-  if (pod.terminatingSince === undefined) return false;
+  if (pod.terminatingSince === undefined) return node.outOfService && pod.owner !== 'DaemonSet';
   const isOver = pod.terminatingSince + pod.graceSeconds * 1000 <= cluster.at;
   return node.outOfService || (isOver && kubeletReports(cluster, node));
 }
 
 function keepReplicas(cluster: SimulatedCluster, controller: Controller): SimulatedCluster {
   const { pods } = cluster.workloads;
+  if (controller.kind === 'StatefulSet') {
+    // A StatefulSet replaces a Pod only when its object is gone.
+    const missing = Array.from({ length: controller.replicas }, (_, index) => `${controller.namespace}/${controller.name}-${index}`).filter(
+      (identity) => !pods.some((pod) => pod.identity === identity),
+    );
+    return missing.reduce((current, identity) => addPod(current, controller, { identity }), cluster);
+  }
   const own = pods.filter((pod) => pod.controller === key(controller) && pod.terminatingSince === undefined);
   const served = new Set(own.map(({ node }) => node));
   const homes =
     controller.kind === 'DaemonSet'
       ? cluster.nodes.filter(({ name }) => !served.has(name)).map(({ name }) => name)
       : Array.from({ length: Math.max(0, controller.replicas - own.length) }, () => undefined);
-  return homes.reduce((current, node) => addPod(current, controller, node), cluster);
+  return homes.reduce((current, node) => addPod(current, controller, defined({ node })), cluster);
 }
 
-function addPod(cluster: SimulatedCluster, controller: Controller, node: string | undefined): SimulatedCluster {
-  const { namespace, name, labels, emptyDir, graceSeconds } = controller;
+function addPod(cluster: SimulatedCluster, controller: Controller, own: Pick<SimulatedPod, 'node' | 'identity'>): SimulatedCluster {
+  const { kind, namespace, name, labels, emptyDir, graceSeconds, onControlPlane } = controller;
   const { pods, podsEver } = cluster.workloads;
   const pod: SimulatedPod = {
     namespace,
     name: `${name}-${podsEver + 1}`,
-    ...defined({ node }),
+    ...own,
+    ...defined({ onControlPlane }),
     labels,
-    owner: controller.kind === 'DaemonSet' ? 'DaemonSet' : 'ReplicaSet',
+    owner: kind === 'Deployment' ? 'ReplicaSet' : kind,
     controller: key(controller),
     emptyDir,
     graceSeconds,
@@ -63,20 +72,16 @@ function addPod(cluster: SimulatedCluster, controller: Controller, node: string 
   return withWorkloads(cluster, { pods: [...pods, pod], podsEver: podsEver + 1 });
 }
 
-/**
- * Assigns each waiting Pod to the Ready worker with the fewest Pods, or the first by name. Control planes are tainted,
- * so they get none.
- */
-function schedulePods(cluster: SimulatedCluster): SimulatedCluster {
-  const waiting = cluster.workloads.pods.find((pod) => pod.node === undefined && pod.terminatingSince === undefined);
-  if (waiting === undefined) return cluster;
+/** Assigns a waiting Pod to the Ready Node with the fewest Pods, or the first by name. Control planes get only Pods that ask for one. */
+function schedulePod(cluster: SimulatedCluster, waiting: SimulatedPod): SimulatedCluster {
+  if (waiting.node !== undefined || waiting.terminatingSince !== undefined) return cluster;
   const load = (node: SimulatedNode): number => cluster.workloads.pods.filter((pod) => pod.node === node.name).length;
   const [target] = cluster.nodes
-    .filter((node) => node.ready === 'True' && !node.unschedulable && !('node-role.kubernetes.io/control-plane' in node.labels))
+    .filter((node) => node.ready === 'True' && !node.unschedulable && !node.outOfService)
+    .filter(({ labels }) => 'node-role.kubernetes.io/control-plane' in labels === (waiting.onControlPlane === true))
     .toSorted((a, b) => load(a) - load(b) || a.name.localeCompare(b.name));
   if (target === undefined) return cluster;
-  const pods = cluster.workloads.pods.map((pod) => (pod === waiting ? { ...pod, node: target.name } : pod));
-  return schedulePods(withWorkloads(cluster, { pods }));
+  return withWorkloads(cluster, { pods: cluster.workloads.pods.map((pod) => (pod === waiting ? { ...pod, node: target.name } : pod)) });
 }
 
 export function key(controller: Pick<Controller, 'kind' | 'namespace' | 'name'>): string {

@@ -3,6 +3,7 @@ import { nextChecks, updateReadyz } from './endpoint.ts';
 import { nextKubeadmTimes, runKubeadm } from './kubeadm.ts';
 import { isConnected, voters } from './members.ts';
 import { nextNodeTimes, updateNodes } from './nodes.ts';
+import { logOverlaps, updateCopies } from './pod-copies.ts';
 import { nextPodTimes, updatePods } from './pods.ts';
 import type { SimulatedCluster, MembershipEntry } from './state.ts';
 
@@ -10,7 +11,17 @@ import type { SimulatedCluster, MembershipEntry } from './state.ts';
  * The functions that advance a simulated cluster to its current time. Each updates one part, such as etcd or the Nodes. Causes come before
  * their effects in this order.
  */
-const rules = [updateMembers, electLeader, updateReadyz, runKubeadm, updateNodes, updatePods, logMembership] as const;
+const rules = [
+  updateMembers,
+  electLeader,
+  updateReadyz,
+  runKubeadm,
+  updateNodes,
+  updateCopies,
+  updatePods,
+  logOverlaps,
+  logMembership,
+] as const;
 
 /**
  * Maximum number of passes over the simulator's rules at one point in time. Exceeding it means that two rules keep reverting each other.
@@ -52,6 +63,7 @@ export function nextTime(cluster: SimulatedCluster): number | undefined {
     ...nextKubeadmTimes(cluster),
     ...nextNodeTimes(cluster),
     ...nextPodTimes(cluster),
+    ...(cluster.copies ?? []).map(({ endsAt }) => endsAt),
   ];
   let next: number | undefined;
   for (const time of times) {

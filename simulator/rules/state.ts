@@ -34,6 +34,10 @@ export type SimulatedCluster = {
   readonly moved?: { readonly to: string; readonly keys: 'kept' | 'own' };
   readonly nodes: readonly SimulatedNode[];
   readonly workloads: Workloads;
+  /** The processes of StatefulSets' Pods. They are not in etcd, so they outlast their Pods' objects and a restore. Undefined: none. */
+  readonly copies?: readonly PodCopy[];
+  /** Each case in which two copies of a StatefulSet's Pod have run at once, as a sentence. Undefined: none. */
+  readonly overlaps?: readonly string[];
   readonly faults: readonly Fault[];
   readonly chaos?: Chaos;
   /** Number of calls so far, by operation and Machine. It seeds the random faults, so that calls for other clusters do not affect them. */
@@ -64,6 +68,10 @@ export type SimulatedMachine = {
   readonly partitioned: boolean;
   /** True if Slipway cannot reach the Machine's sshd. */
   readonly unreachable: boolean;
+  /** True if the Machine is paused like a virtual machine: it has power, answers nothing, and continues later with all its Pods. */
+  readonly frozen?: boolean;
+  /** True if Slipway can neither read nor switch the Machine's power. */
+  readonly lacksPowerCommand?: boolean;
   /** The role for which kubeadm's input files were written to the Machine. Undefined if there are none. */
   readonly bootstrapData?: BootstrapRole;
   /** Fingerprints of the keys that the Machine trusts, by their name in `rotateKeys`. For Secrets, the key that it writes with. */
@@ -235,12 +243,27 @@ export type SimulatedPod = {
   /** Name of the Pod's Node. Undefined until the Pod is assigned to one. */
   readonly node?: string;
   readonly labels: Labels;
-  readonly owner: 'ReplicaSet' | 'DaemonSet' | 'StaticPod' | 'none';
+  readonly owner: 'ReplicaSet' | 'StatefulSet' | 'DaemonSet' | 'StaticPod' | 'none';
   readonly controller?: string;
+  /** Only for a StatefulSet's Pod: what it shares with its replacements, such as "shop/db-0". Its `name` is unique instead. */
+  readonly identity?: string;
+  /** True if the Pod runs on a control plane instead of a worker. */
+  readonly onControlPlane?: true;
   readonly emptyDir: boolean;
   readonly graceSeconds: number;
   /** When the Pod's deletion began. The Pod disappears after its grace period if its Node's kubelet works. */
   readonly terminatingSince?: number;
+};
+
+/** A StatefulSet's Pod as it runs on a machine. */
+export type PodCopy = {
+  readonly identity: string;
+  /** Name of the Pod that the kubelet has started it for. */
+  readonly pod: string;
+  /** Name of the Machine. If that was deleted while it did not answer, the copy runs for ever. */
+  readonly machine: string;
+  /** When the copy ends. Set once its kubelet has seen that the Pod's object is gone. */
+  readonly endsAt?: number;
 };
 
 export type DisruptionBudget = {
@@ -252,13 +275,14 @@ export type DisruptionBudget = {
 };
 
 export type Controller = {
-  readonly kind: 'Deployment' | 'DaemonSet';
+  readonly kind: 'Deployment' | 'StatefulSet' | 'DaemonSet';
   readonly namespace: string;
   readonly name: string;
   readonly replicas: number;
   readonly labels: Labels;
   readonly emptyDir: boolean;
   readonly graceSeconds: number;
+  readonly onControlPlane?: true;
 };
 
 /** A fault injected into calls of one operation; see faults.ts. */

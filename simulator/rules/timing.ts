@@ -15,6 +15,8 @@ export const protocolTimes = {
   backendCheck: 1000,
   /** Milliseconds after which a silent Node becomes Unknown: node-monitor-grace-period of Kubernetes 1.34. */
   nodeGrace: 50_000,
+  /** How long a kubelet needs to stop a Pod whose object is gone: its shortest grace period. */
+  strayPod: 2000,
   /** Time between the end of a kube-proxy Pod and its replacement being ready, if the image is on the Machine. */
   addonPod: 3000,
   /** How long kubeadm tries to add or promote its etcd member. */
