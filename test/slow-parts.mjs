@@ -12,7 +12,7 @@ export const slowParts = {
   'long-workflows': ['test/workflow/full/'],
   stories: ['test/workflow/stories/'],
   'matrix-scale': matrix('workers', 'control-plane', 'autoscaler', 'pools'),
-  'matrix-change': matrix('rollouts', 'remediation'),
+  'matrix-change': matrix('rollouts', 'remediation', 'fence'),
   'matrix-recover': matrix('recovery', 'recover-onto'),
   programs: full(
     'backup-memory',

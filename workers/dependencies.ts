@@ -65,10 +65,9 @@ const workerVersion: string = packageJson.version;
 
 /** Creates all activities with their real dependencies. This is the only place that chooses the implementations. */
 export async function composeActivities(
-  { config, client }: { readonly config: WorkerConfig; readonly client: Client },
+  { config, client, now = Date.now }: { readonly config: WorkerConfig; readonly client: Client; readonly now?: () => number },
   reachMirrors = connectMirrors,
 ) {
-  const now = Date.now;
   const store = await openStore(config.store);
   await finishKeyChange(store, config.storeKey);
   const box = await unlockStore(store, config.storeKey);
@@ -204,7 +203,7 @@ export async function composeActivities(
     prober,
     client,
     host: config.host,
-    met: (record) => [autoscaler, mirrors, leases].forEach(({ meet }) => meet(record)),
+    met: (record) => [autoscaler, mirrors, leases].forEach((each) => each.meet(record)),
     findCluster: clusters.find,
     records: { load: async (uid) => ((await keeper.compare(uid).then(() => isHeld(uid))) ? undefined : records.load(uid)) },
     look: createControlPlaneLook({ ...services, measure: createMeasureControlPlane(services) }),
@@ -216,6 +215,7 @@ export async function composeActivities(
     keeper,
     /** Health checks of this host's control planes. */
     watch,
+    leases,
     /** The providers' event sources, which report immediately when a machine of a cluster has stopped. */
     ends: Object.values(providers).flatMap(({ machines }) => machines.ends ?? []),
     /** Runs until aborted: cleans up SSH hosts that are reachable again, fences silent ones, and starts the pools' workflows. */

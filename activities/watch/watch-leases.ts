@@ -145,6 +145,11 @@ export function createLeaseWatch({ provider, maintenance, workload, host, now, s
       for (const name of watched.machines.keys()) if (!existing.has(name)) watched.machines.delete(name);
     },
 
+    /** Reads the Leases of all clusters once. */
+    async look(signal: AbortSignal): Promise<void> {
+      await Promise.all([...clusters.values()].map((watched) => lookAtLeases(watched, signal)));
+    },
+
     /** Runs until the signal aborts. A cluster that answers slowly delays no other. */
     async run(signal: AbortSignal): Promise<void> {
       const running = new Set<Promise<void>>();

@@ -42,6 +42,10 @@ export type SimulatedWorld = {
   readonly client: SimulatorClient;
   /** Health checks of the simulated control planes. They run only when the test calls them. */
   readonly watch: ControlPlaneWatch;
+  /** Reads the Nodes' Leases once, and starts the fences that are due. */
+  readonly lookAtLeases: () => Promise<void>;
+  /** Moves the clock of the worker's activities forward. The clocks of Temporal and of the simulator stay. */
+  readonly skip: (milliseconds: number) => void;
   /** Continues clusters and fleets from the store. It makes no round by itself. */
   readonly keeper: WorkflowKeeper;
   readonly records: ClusterRecords;
@@ -107,7 +111,8 @@ export async function createSimulatedWorld(
     simulatorAccess: accessFile,
     backups: { kind: 'directory', path: join(shared, 'backups'), create: true },
   } as const;
-  const activities = await composeActivities({ config, client: env.client });
+  let skippedMs = 0;
+  const activities = await composeActivities({ config, client: env.client, now: () => Date.now() + skippedMs });
   onTestFinished(async () => {
     await activities.close();
     client.close();
@@ -120,6 +125,8 @@ export async function createSimulatedWorld(
     folder,
     client,
     watch: activities.watch,
+    lookAtLeases: () => activities.leases.look(unlessItHangs()),
+    skip: (milliseconds) => void (skippedMs += milliseconds),
     keeper: activities.keeper,
     records: createClusterRecords(activities.store),
     openSecrets: async () => createClusterSecrets({ store: activities.store, box: await unlockStore(activities.store, config.storeKey) }),

@@ -41,7 +41,7 @@ const ofEndpoint = { not: 'only for hosts: test/full/hosts/change-endpoint.test.
 const released = { not: 'only for servers: test/full/hosts/release.test.ts kills the worker during a release' } as const;
 const ofFleet = { not: 'belongs to a fleet: test/full/fleet.test.ts kills the worker during its waves' } as const;
 const withServer = { not: 'needs a real etcd and API server: test/full/look-into-backup.test.ts' } as const;
-const fencing = { not: 'needs a silent host with a Pod that must not run twice: fence.test.ts strikes it' } as const;
+export const fencing = { not: 'needs a silent host with a Pod that must not run twice: fence.test.ts strikes it' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
 /** Lists for each activity the test scenarios in which it runs. A missing activity is a compile error, and a wrong list fails a test. */
