@@ -13,6 +13,9 @@ const fleet: Opening = { fleet: 'approval', pools: [{ name: 'a', replicas: 1, te
 const keyed: Opening = { keys: firstKeys, pools: [{ name: 'a', replicas: 1, template: 1 }] };
 const rotation: readonly Line[] = [['rotate keys'], ['give up the old keys']];
 
+const writing: Opening = { hasWriter: true };
+const removal: readonly Line[] = [["the writer's Machine is deleted"], ['time passes for a fence']];
+
 /** Stories that once ended wrong, cut down to the events that matter. */
 test.concurrent.for<readonly [string, Opening, ...Line[]]>([
   ['a renamed pool keeps its workers until new ones serve', {}, ['joins fail'], ['rename a pool']],
@@ -114,6 +117,22 @@ test.concurrent.for<readonly [string, Opening, ...Line[]]>([
   ['keys stay rotated in an abort', keyed, ['rotate keys'], ['cancel'], ['abort']],
   ['keys stay rotated in a revert', keyed, ['change the key for Secrets'], ['revert']],
   ['keys that cannot be rotated block no recovery', keyed, ['restarts fail'], ['rotate keys', 1], ['recover']],
+  ['the writer leaves a host that is cut off only on a word', writing, ["the writer's host is cut off", 1, 'at once'], ...removal],
+  ['the writer leaves a dead host only on a word', writing, ["the writer's host is killed", 1, 'at once'], ...removal],
+  ['the writer leaves a paused host only after a cut', writing, ["the writer's host is paused", 0, 'at once'], ...removal],
+  [
+    'the writer needs no fence to leave a host that only Slipway has lost',
+    writing,
+    ["the writer's host is cut off from Slipway", 1],
+    ...removal,
+  ],
+  [
+    'the writer runs once when its paused host continues',
+    writing,
+    ["the writer's host is paused", 1],
+    ['time passes for a fence'],
+    ['silent hosts return'],
+  ],
   ['production does not get what staging has undone', fleet, ['change a pool'], ['undo'], ['approve the wave']],
   ['an unchanged apply ends no stop', fleet, ['pause'], ['change a pool'], ['cancel'], ['resume'], ['apply unchanged']],
   ['a refused revert says that the fleet goes on', fleet, ['upgrade'], ['revert']],
@@ -137,6 +156,13 @@ test.for<readonly [string, Opening, ...Line[]]>([
   ],
   ['a fleet keeps the replicas of a later apply', fleet, ['change a pool'], ['apply production alone'], ['approve the wave']],
   ['a protected cluster is repaired after a restart', {}, ['protect the cluster'], ['the worker is killed'], ['a kernel hangs', 1]],
+  [
+    'the writer moves although the worker dies when it has cut the power',
+    writing,
+    ['the worker will be killed in a fence', 1],
+    ["the writer's host is cut off", 0, 'at once'],
+    ...removal,
+  ],
   ['a sleep proves no health', soaking, ['change a pool', 0, 'at once'], ['Slipway sleeps']],
   ['a full disk stops no create', {}, ['CI creates another cluster', 0, 'at once'], ['the disk is full']],
   [

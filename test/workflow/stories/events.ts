@@ -5,6 +5,7 @@ import type { ClusterOperation } from '../../../simulator/operations.ts';
 import type { RequestOf } from '../../../simulator/protocol.ts';
 import { autoscaleSignal, clusterWorkflowId } from '../../../workflows/contracts/messages.ts';
 import { localVolume } from '../../volumes.ts';
+import { writerPod } from '../writer.ts';
 import { followAdviceOnce } from './follow-advice.ts';
 import { checkedObject, firstKeys, renderCluster, versions, type Group, type Manifest } from './manifest.ts';
 import { mishaps } from './mishaps.ts';
@@ -201,7 +202,10 @@ const surroundings = {
     }
     story.installation.checkHealth(cluster.name);
   },
-  'a Node is deleted': fail((turn, cluster, node) => simulate(turn, 'deleteNode', { cluster, node })),
+  'a Node is deleted': fail((turn, cluster, node) => {
+    turn.cluster.writerJudge.noteDeletedNode(turn.cluster.simulated, node);
+    return simulate(turn, 'deleteNode', { cluster, node });
+  }),
   'joins fail': failing('kubeadm/discovery'),
   'volumes cannot be listed': failing('listObjects'),
   'the check fails': (turn) =>
@@ -229,6 +233,60 @@ const surroundings = {
   },
 } satisfies Record<string, Event>;
 
+type Host = { readonly cluster: string; readonly machine: string };
+
+/** Harms the Machine on which the writer runs. If the choice is odd, that Machine has no power command. */
+const silence =
+  (harm: (turn: Turn, host: Host) => Promise<unknown>): Event =>
+  async (turn) => {
+    const { story, cluster, choice } = turn;
+    const machine = writerPod(cluster.simulated)?.node;
+    if (machine === undefined) return;
+    const host = { cluster: cluster.simulated.uid, machine };
+    cluster.judge.excuse(machine);
+    if (choice % 2 === 1) await simulate(turn, 'control/setPowerCommand', { ...host, has: false });
+    await harm(turn, host);
+    story.installation.checkHealth(cluster.name);
+  };
+
+const cutOffFromSlipway = (turn: Turn, host: Host) => simulate(turn, 'control/setUnreachable', { ...host, unreachable: true });
+
+const silences = {
+  "the writer's host is killed": silence((turn, host) => simulate(turn, 'control/setPower', { ...host, on: false })),
+  "the writer's host is cut off": silence(async (turn, host) => {
+    await cutOffFromSlipway(turn, host);
+    await simulate(turn, 'control/setPartitioned', { ...host, partitioned: true });
+  }),
+  "the writer's host is cut off from Slipway": silence(cutOffFromSlipway),
+  "the writer's host is paused": silence((turn, host) => simulate(turn, 'control/setFrozen', { ...host, frozen: true })),
+} satisfies Record<string, Event>;
+
+/** The calls of a fence, in their order. */
+const fenceCalls = ['lookAtHost', 'cutPower', 'deletePod', 'declareOutOfService', 'markNotReady', 'returnToService'] as const;
+/** Long enough for Slipway to notice a silent Lease, and then to wait until it may cut the power. */
+const fenceMs = 60_000;
+
+const ofFences = {
+  'silent hosts return': async ({ cluster }) => {
+    for (const { name } of cluster.silentHosts) await cluster.bringBack(name);
+  },
+  "the writer's Machine is deleted": async ({ story, cluster }) => {
+    const machine = writerPod(cluster.simulated)?.node;
+    return machine && story.slipway(`delete machine ${machine}`);
+  },
+  'time passes for a fence': async ({ story, cluster }) => {
+    const isWaiting = () => cluster.silentHosts.some(({ name }) => name === writerPod(cluster.simulated)?.node);
+    for (const end = Date.now() + fenceMs; isWaiting() && Date.now() < end; await delay(3000)) await story.look();
+  },
+  'the worker will be killed in a fence': async ({ story, cluster, choice }) => {
+    const call = choose(fenceCalls, choice) ?? fenceCalls[0];
+    story.installation.world.afterNext(cluster.simulated.uid, call, () => {
+      story.met.push(`the worker is killed after ${call}`);
+      return story.installation.killWorker();
+    });
+  },
+} satisfies Record<string, Event>;
+
 /** kubectl shows no plan, so the judge cannot know which drains follow, nor whether a cancelled operation goes on. */
 function kubectl({ story, cluster }: Turn, command: string, change: Parameters<MirrorTable['edit']>[1]): void {
   story.note(`kubectl ${command}`);
@@ -249,6 +307,8 @@ const ofKubectl = {
     const { story, cluster } = turn;
     // An API server answers nobody during a recovery.
     if (story.commands.some((command) => command.startsWith('recover'))) return false;
+    // Slipway takes no request from a cluster that has moved on.
+    if (cluster.hasMovedOn) return false;
     kubectl(
       turn,
       `scale ${target} --replicas ${replicas}`,
@@ -355,6 +415,8 @@ export const events = {
   ...commands,
   ...rareCommands,
   ...surroundings,
+  ...silences,
+  ...ofFences,
   ...ofKubectl,
   ...ofFleets,
   ...remembered,
@@ -374,6 +436,8 @@ export const eventNames = {
   common: [...namesOf({ ...commits, ...commands }), 'change a pool', 'cancel', 'undo', 'scale'] as const,
   costly: ['upgrade', 'a kernel hangs'] as const,
   others: namesOf({ ...settings, ...rareCommands, ...surroundings }),
+  silences: namesOf(silences),
+  ofFences: [...namesOf({ ...silences, ...ofFences }), 'time passes for a fence', 'follow some advice'] as const,
   ofKubectl: namesOf(ofKubectl),
   ofFleets: namesOf(ofFleets),
   ofKeys: [...namesOf(ofKeys), 'rotate keys', 'recover from any backup', 'recover', 'abort', 'faults end'] as const,

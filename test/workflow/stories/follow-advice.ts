@@ -4,8 +4,9 @@ import { endpointAnswers } from '../../../simulator/rules/endpoint.ts';
 import type { StoryCluster } from './story-cluster.ts';
 import { isRefusal, type Story } from './story.ts';
 import { serving } from './world.ts';
+import { isWriterWell } from './writer-judge.ts';
 
-const description = z.object({ waits: z.array(z.object({ kind: z.string(), next: z.array(z.string()) })) });
+const description = z.object({ waits: z.array(z.object({ kind: z.string(), person: z.boolean(), next: z.array(z.string()) })) });
 
 /** Longer than any delay of a remediation, than the retries of a step, and than the 150 s that a restart waits for a Node. */
 const patienceMs = 200_000;
@@ -36,7 +37,9 @@ export async function adviceFor({ installation }: Story, cluster: StoryCluster):
   if (again !== undefined) throw new Error(`rule 7: the agreement to lose the data on ${again} is forgotten`);
   if (waits.some(({ kind }) => kind === 'MovedOn')) return waits.filter(({ kind }) => kind === 'MovedOn').map(({ next }) => actions(next));
   // Nobody retries an operation below the line that everything waits for etcd's majority.
-  return waits.map(({ kind, next }) => (kind === 'Blocked' && waits[0]?.kind === 'QuorumLost' ? [] : actions(next)));
+  const isBelowQuorum = (kind: string): boolean => kind === 'Blocked' && waits[0]?.kind === 'QuorumLost';
+  // A person leaves a fence to Slipway while that can still get the proof by itself.
+  return waits.map(({ kind, person, next }) => (isBelowQuorum(kind) || (kind === 'NotFenced' && !person) ? [] : actions(next)));
 }
 
 /**
@@ -53,6 +56,8 @@ export async function followAdviceOnce(story: Story, choice: number): Promise<'f
     const command = ways[Math.floor(choice / 2) % ways.length]?.replace('FILE', story.path(cluster));
     isWaiting ||= waits.length > 0;
     if (command === undefined) continue;
+    const vouched = /^fence (\S+)/.exec(command)?.[1];
+    if (vouched !== undefined) await switchOff(story, cluster, vouched);
     let ended = await story.slipway(command);
     const flag = isRefusal(ended) ? /--force|--allow-data-loss/.exec(ended.stderr)?.[0] : undefined;
     if (flag !== undefined) ended = await story.slipway(`${command} ${flag}`);
@@ -73,6 +78,14 @@ export async function followAdviceOnce(story: Story, choice: number): Promise<'f
   if (next[0].startsWith('apply')) await applyNewest(story);
   else await story.slipway(next[0]);
   return 'followed';
+}
+
+/** Does what a person must do before `slipway fence`. */
+async function switchOff(story: Story, cluster: StoryCluster, machine: string): Promise<void> {
+  story.note(`# a person switches ${machine} off`);
+  story.met.push('a person vouches for a host');
+  await story.installation.world.call('control/setPower', { cluster: cluster.simulated.uid, machine, on: false });
+  cluster.writerJudge.noteVouch(machine);
 }
 
 /** An adoption of a cluster that has moved on leaves it paused, so that a person can apply the newest manifest first. */
@@ -118,7 +131,7 @@ function isWell(cluster: StoryCluster): boolean {
   if (!cluster.isManaged || cluster.view.operations.length > 0) return false;
   const { simulated, isMirrored } = cluster;
   const isSick = simulated.machines.some(({ power }) => !power.on) || simulated.nodes.some(({ conditions = [] }) => conditions.length > 0);
-  return isMirrored && !isSick && serving(simulated).length === simulated.machines.length;
+  return isMirrored && !isSick && isWriterWell(simulated) && serving(simulated).length === simulated.machines.length;
 }
 
 /** Ends a story: the advice must lead to what was last asked for. */

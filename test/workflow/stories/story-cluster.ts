@@ -2,7 +2,7 @@ import { findCluster } from '../../../client/temporal/clusters.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { runningSteps } from '../../../domain/state/plan-parts.ts';
 import { viewCluster, type ClusterView } from '../../../domain/status/cluster-view.ts';
-import type { SimulatedCluster } from '../../../simulator/rules/state.ts';
+import type { SimulatedCluster, SimulatedMachine } from '../../../simulator/rules/state.ts';
 import type { Installation, Part } from './installation.ts';
 import { Belongings } from './belongings.ts';
 import { Judge } from './judge.ts';
@@ -12,7 +12,10 @@ import { plannedOperations } from '../../../domain/state/operations-of.ts';
 import { isStopped } from '../../../domain/state/operation.ts';
 import { planChangedError } from '../../../domain/plan/agreed-plan.ts';
 import { noSafeStepError } from '../../../domain/holds/blocked.ts';
-import { withData, without } from './world.ts';
+import { forcingDeeds, withData, without } from './world.ts';
+import { WriterJudge } from './writer-judge.ts';
+import { writerPod } from '../writer.ts';
+import { isKnownOff, isSilent } from '../../../simulator/rules/machines.ts';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 
@@ -26,6 +29,7 @@ export class StoryCluster {
   readonly name: string;
   readonly judge = new Judge();
   readonly keyJudge = new KeyJudge();
+  readonly writerJudge = new WriterJudge();
   readonly belongings: Belongings;
   /** What was last asked for. Undefined after a command that returns to an earlier specification. */
   asked: Manifest | undefined;
@@ -53,6 +57,8 @@ export class StoryCluster {
     this.belongings = new Belongings(join(installation.home, 'backups', name));
     installation.world.witnesses.set(name, (deed) => {
       if (deed.operation === 'writeFiles') return this.keyJudge.witness(deed.before, deed.after);
+      this.writerJudge.witness(deed);
+      if (forcingDeeds.some((operation) => operation === deed.operation)) return;
       this.judge.witness(deed);
       this.belongings.witness(deed.before, deed.after);
     });
@@ -72,6 +78,10 @@ export class StoryCluster {
 
   get version(): number | undefined {
     return this.#state?.version;
+  }
+
+  get hasMovedOn(): boolean {
+    return this.#state?.movedOn !== undefined;
   }
 
   get isManaged(): boolean {
@@ -101,6 +111,7 @@ export class StoryCluster {
     });
     if (this.#state === undefined || !this.isManaged) return;
     this.#judgeStops();
+    this.writerJudge.look(this.simulated);
     if (this.#state.desired.mirror !== undefined && this.#state.infrastructureReady) this.#showNodes();
     const { operations, rollout } = this.view;
     const isHeld = (this.#state.paused ?? this.#state.holdUps) !== undefined || plannedOperations(this.#state).some(isStopped);
@@ -182,6 +193,26 @@ export class StoryCluster {
     const [{ world }, cluster] = [this.#installation, this.simulated.uid];
     await world.call('control/clearFaults', { cluster });
     await world.call('apply', { cluster, objects: [], stored: [checkedObject(true)] });
+    for (const { name, partitioned, frozen, power } of this.silentHosts) {
+      // The writer's host stays lost, so that only a fence can move the writer.
+      const isLost = partitioned || frozen === true || !power.on;
+      if (!isLost || name !== writerPod(this.simulated)?.node) await this.bringBack(name);
+    }
+  }
+
+  /** The Machines that do not answer, except those that Slipway only has to switch on. */
+  get silentHosts(): readonly SimulatedMachine[] {
+    return this.simulated.machines.filter((machine) => machine.unreachable || (isSilent(machine) && !isKnownOff(machine)));
+  }
+
+  /** Switches a Machine on, lets it continue, and connects it again. */
+  async bringBack(machine: string): Promise<void> {
+    const [{ world }, cluster] = [this.#installation, this.simulated.uid];
+    await world.call('control/setPower', { cluster, machine, on: true });
+    await world.call('control/setFrozen', { cluster, machine, frozen: false });
+    await world.call('control/setPartitioned', { cluster, machine, partitioned: false });
+    await world.call('control/setUnreachable', { cluster, machine, unreachable: false });
+    this.writerJudge.noteReturn(machine);
   }
 
   /** Expects patches or upgrades in place. They drain one Machine of each pool without a replacement, and hooks do not hold them. */
@@ -202,7 +233,10 @@ export class StoryCluster {
     }
     if (command.endsWith('deletion-protection-')) this.belongings.isProtected = false;
     if (/^(?:apply|rollout)/.test(command)) judge.allowCanaries();
-    if (command.startsWith('recover')) judge.beginRecovery();
+    if (command.startsWith('recover')) {
+      judge.beginRecovery();
+      this.writerJudge.beginRecovery(this.#installation.world.find(this.name));
+    }
     if (/^recover|^rollout undo|--abort/.test(command)) this.asked = undefined;
     for (const [pattern, ...holds] of releases) if (pattern.test(command)) judge.release(...holds);
   }

@@ -11,10 +11,11 @@ import { plainManifest, renderCluster, renderFleet, type Manifest } from './mani
 import { StoryCluster } from './story-cluster.ts';
 import type { Ended } from './terminal-thread.ts';
 import { serving } from './world.ts';
+import { writer } from '../writer.ts';
 import { until } from '../../e2e/harness/until.ts';
 
 /** How a story begins. `fleet`: it has staging and production, and this lies between their waves. */
-export type Opening = Partial<Manifest> & { readonly fleet?: 'approval' | 'soak' | undefined };
+export type Opening = Partial<Manifest> & { readonly fleet?: 'approval' | 'soak' | undefined; readonly hasWriter?: boolean };
 
 /** Flags that a story adds to the commands that have them, so that no command asks or waits. */
 const addedFlags = [
@@ -68,7 +69,7 @@ export class Story implements Listener {
   readonly #startedAt = Date.now();
 
   constructor(installation: Installation, opening: Opening) {
-    const { fleet, ...settings } = opening;
+    const { fleet, hasWriter: _hasWriter, ...settings } = opening;
     const cluster = (stage: string) => new StoryCluster(installation, `${this.name}-${stage}`);
     this.installation = installation;
     this.clusters = fleet === undefined ? [cluster('lab')] : [cluster('staging'), cluster('prod')];
@@ -110,11 +111,14 @@ export class Story implements Listener {
   }
 
   async begin(): Promise<void> {
-    const { fleet } = this.#opening;
+    const { fleet, hasWriter = false } = this.#opening;
     await mkdir(this.path());
     await this.#write(this.manifest);
     for (const cluster of this.clusters) await this.must(`apply -f ${this.path(cluster)} --on-failure undo`);
     while (!(await this.settle()));
+    for (const { simulated } of hasWriter ? this.clusters : []) {
+      await this.installation.world.call('apply', { cluster: simulated.uid, objects: [writer] });
+    }
     this.#hasBegun = true;
     if (fleet !== undefined) {
       await writeFile(join(this.path(), 'fleet.yaml'), renderFleet(this.name, { approval: fleet === 'approval' }));
@@ -269,7 +273,7 @@ export class Story implements Listener {
       this.fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), commitId: this.commitId, isAtRest });
     }
     const [fault] = [...this.clusters, ...this.others]
-      .flatMap(({ judge, keyJudge, belongings }) => [...belongings.faults, ...keyJudge.faults, ...judge.faults])
+      .flatMap(({ judge, keyJudge, writerJudge, belongings }) => [belongings, keyJudge, writerJudge, judge].flatMap(({ faults }) => faults))
       .concat(this.fleetJudge.faults, this.faults);
     if (fault !== undefined) throw new Error(fault);
     return isAtRest;

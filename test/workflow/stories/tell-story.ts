@@ -119,6 +119,14 @@ export function mishapOf(seed: number): readonly Line[] {
   return (seed % 10 === 3 && mishaps[Math.floor(seed / 10) % mishaps.length]) || [];
 }
 
+/** Returns the fault that a story with a writer meets for certain. Seeds take turns with its kind, its power command and the worker's death. */
+function silenceOf(seed: number): readonly Line[] {
+  const turn = 2 * Math.floor(seed / 7) + (seed % 7);
+  const event = eventNames.silences[turn % 4] ?? "the writer's host is killed";
+  const kill: readonly Line[] = turn % 3 === 0 ? [['the worker will be killed in a fence', (turn / 3) % 6, 'at once']] : [];
+  return [...kill, [event, Math.floor(turn / 4) % 2, 'at once']];
+}
+
 /**
  * Returns the property that a random story ends right. Its seed chooses a fifth of the rarer events, because few kinds of events meet each
  * other more often than many.
@@ -132,13 +140,14 @@ export async function anyStoryEndsRight(installation: Installation, seed: number
   const mishap = mishapOf(seed);
   const sleeps = mishap.some(([event]) => event === 'Slipway sleeps');
   const [isFleet, hasMirror, isSlow] = [seed % 3 === 0 || sleeps, seed % 10 === 5, seed % 5 === 4];
-  const rotates = seed % 4 === 1;
+  const [rotates, hasWriter] = [seed % 4 === 1, [1, 2].includes(seed % 7)];
   const names = [
     ...eventNames.common,
     ...others,
     ...(seed % 2 === 0 ? eventNames.costly : []),
     ...(isFleet ? eventNames.ofFleets : []),
     ...(rotates ? [...eventNames.ofKeys, ...eventNames.ofKeys] : []),
+    ...(hasWriter ? eventNames.ofFences : []),
     ...(hasMirror ? eventNames.ofKubectl : []),
     ...(seed % 4 === 1 ? (['the workflow is terminated', 'protect the cluster', 'a Machine loses power'] as const) : []),
     ...(isSlow && !isFleet
@@ -165,8 +174,8 @@ export async function anyStoryEndsRight(installation: Installation, seed: number
     (commands, start, lastChoice, at) =>
       tellStory(
         installation,
-        { ...start, hasMirror, ...(rotates && { keys: firstKeys }) },
-        Array.from<Command>(commands).toSpliced(at, 0, ...mishap.map(toCommand)),
+        { ...start, hasMirror, hasWriter, ...(rotates && { keys: firstKeys }) },
+        Array.from<Command>(commands).toSpliced(at, 0, ...[...(hasWriter ? silenceOf(seed) : []), ...mishap].map(toCommand)),
         lastChoice,
       ),
   );

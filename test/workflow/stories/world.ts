@@ -5,6 +5,9 @@ import { settle } from '../../../simulator/rules/settle.ts';
 import type { SimulatedCluster, SimulatedMachine } from '../../../simulator/rules/state.ts';
 import { Simulator, type Answer } from '../../../simulator/simulator.ts';
 
+/** Deeds that can take a Pod's object away from a kubelet. Only the writer's judge sees them. */
+export const forcingDeeds = ['declareOutOfService', 'deletePod', 'deleteNode'] as const;
+
 const deeds = [
   'ensureMachine',
   'deleteMachine',
@@ -14,6 +17,7 @@ const deeds = [
   'deleteClaim',
   'takeSnapshot',
   'writeFiles',
+  ...forcingDeeds,
 ] as const;
 
 /** Something that Slipway has done to a simulated cluster. */
@@ -48,6 +52,12 @@ export class World extends Simulator {
     if (operation && before && after) this.witnesses.get(after.name)?.({ operation, before, after });
     const delayed = this.#delays.get(`${request.cluster} ${called}`)?.();
     return delayed === undefined ? answer : delayed.then(() => answer);
+  }
+
+  /** Runs `act` when the next call of `operation` has taken effect, and holds back its answer meanwhile, for at most 5 s. */
+  afterNext(cluster: string, operation: ClusterOperation, act: () => Promise<unknown>): void {
+    const key = `${cluster} ${operation}`;
+    this.#delays.set(key, async () => this.#delays.delete(key) && Promise.race([act(), delay(5000)]));
   }
 
   /**
