@@ -30,6 +30,7 @@ import type { ScheduleStart } from '../activities/temporal/schedules.ts';
 import { createRunOnHost, isPolled } from '../activities/temporal/run-on-host.ts';
 import type { ClusterStart } from '../activities/temporal/send-command.ts';
 import { createWorkflowHistories } from '../activities/temporal/workflow-histories.ts';
+import { createPrecautionKeeper } from '../activities/watch/keep-precautions.ts';
 import { createControlPlaneLook } from '../activities/watch/look-at-control-plane.ts';
 import { createMeasureControlPlane } from '../activities/watch/measure-control-plane.ts';
 import { defined } from '../api/defined.ts';
@@ -199,6 +200,9 @@ export async function composeActivities(
     },
   });
   const prober = createProber({ ...hosts, records, now });
+  const { logger } = Runtime.instance();
+  const warn = logger.warn.bind(logger);
+  const keepPrecautions = createPrecautionKeeper({ workload: services.workload, now, warn });
   const watch = composeWatch({
     prober,
     client,
@@ -206,10 +210,12 @@ export async function composeActivities(
     met: (record) => [autoscaler, mirrors, leases].forEach((each) => each.meet(record)),
     findCluster: clusters.find,
     records: { load: async (uid) => ((await keeper.compare(uid).then(() => isHeld(uid))) ? undefined : records.load(uid)) },
-    look: createControlPlaneLook({ ...services, measure: createMeasureControlPlane(services) }),
+    look: createControlPlaneLook({
+      ...services,
+      measure: createMeasureControlPlane(services),
+      sawNodes: (...seen) => void keepPrecautions(...seen),
+    }),
   });
-  const { logger } = Runtime.instance();
-  const warn = logger.warn.bind(logger);
   return {
     ...activities,
     keeper,

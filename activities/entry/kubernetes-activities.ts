@@ -13,6 +13,10 @@ import { createSetWorkloads } from '../addons/set-workloads.ts';
 import { syncAccess } from '../kubernetes/sync-access.ts';
 import { grantsOf } from '../store/grant-history.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
+import type { Precautions } from '../../domain/lost-host/precautions.ts';
+import { statusOf } from '../kubernetes/errors.ts';
+import { UnknownKindError } from '../kubernetes/object-api.ts';
+import { keepTolerationPolicy, spreadDns } from '../kubernetes/take-precautions.ts';
 import { waitForWorkloads, type WorkloadsWait } from '../kubernetes/wait-for-workloads.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
@@ -55,6 +59,24 @@ export function createKubernetesActivities(deps: Services) {
     await syncAccess(deps, { access: apiAccess(scope) }, cancellationSignal());
   };
   return onHostQueue({
+    /** @returns a warning for each precaution that the API server refuses, because the cluster works without them */
+    async takePrecautions(request: ClusterScope & { readonly precautions: Precautions }): Promise<readonly string[]> {
+      const api = { workload, access: apiAccess(request), signal: cancellationSignal() };
+      const warnings: string[] = [];
+      for (const [what, take] of [
+        ['run CoreDNS on each Node', spreadDns],
+        ['make Pods leave a lost Node early', keepTolerationPolicy],
+      ] as const) {
+        await take(api, request.precautions).catch((error: unknown) => {
+          const status = error instanceof UnknownKindError ? 404 : statusOf(error);
+          if (status === undefined || status >= 500) throw error;
+          const next = "The cluster works, but takes longer to get over a lost host. The worker retries, and logs the API server's reason";
+          warnings.push(`Slipway could not ${what}: the API server answered ${status}. ${next}`);
+        });
+      }
+      return warnings;
+    },
+
     /** With `isNew`, also grants the kubeconfigs that were issued before the cluster had an API server. */
     async waitForApiServer(scope: ClusterScope & { readonly isNew?: true }): Promise<void> {
       const signal = cancellationSignal();

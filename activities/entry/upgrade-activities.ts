@@ -17,7 +17,6 @@ import {
 import { clusterEndpoint } from '../../domain/network/reach.ts';
 import type { ObservedComponent } from '../../domain/holds/facts.ts';
 import type { ObservedNode } from '../../domain/state/observation.ts';
-import { flannelPlace } from '../addons/flannel.ts';
 import type { MachineTask, ClusterScope } from '../seams/cluster-scope.ts';
 import type { BootstrapDataSources } from '../kubeadm/bootstrap-data.ts';
 import { KubeadmFailedError } from '../kubeadm/errors.ts';
@@ -105,7 +104,7 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
       const { desired, version } = task;
       const signal = cancellationSignal();
       const rollouts = await workload.listAddonRollouts(apiAccess(task), signal);
-      const [addon, ...others] = rollouts.map(({ name }) => name).filter((name) => name !== flannelPlace.name);
+      const [addon, ...others] = rollouts.map(({ name }) => name).filter((name) => name === 'coredns' || name === 'kube-proxy');
       if (addon === undefined) return;
       reportProgress({ phase: upgradePartNames.addons, waitingFor: 'static Pods of Machines that are gone to be removed' });
       await removeStaticPodsOfLostNodes({ workload, maintenance, access: apiAccess(task), signal });

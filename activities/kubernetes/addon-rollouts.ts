@@ -1,3 +1,5 @@
+import { writeSelector } from '../../api/label-selector.ts';
+import { nodeDnsLabels, nodeDnsName } from '../../domain/lost-host/spread-dns.ts';
 import { daemonSetRollout, deploymentRollout } from '../../domain/addons/count-pods.ts';
 import type { AddonRollout } from '../../domain/addons/addon-rollout.ts';
 import { flannelPlace } from '../addons/flannel.ts';
@@ -12,13 +14,15 @@ const kubeProxyPods = 'k8s-app=kube-proxy';
  * remove or replace it.
  */
 export async function listAddonRollouts({ core, apps }: ApiClients, signal: AbortSignal): Promise<readonly AddonRollout[]> {
-  const [daemonSets, deployments, pods, nodes, flannels, flannelPods] = await Promise.all([
+  const [daemonSets, deployments, pods, nodes, flannels, flannelPods, copies, copiedPods] = await Promise.all([
     apps(signal).listNamespacedDaemonSet({ namespace, fieldSelector: 'metadata.name=kube-proxy' }),
     apps(signal).listNamespacedDeployment({ namespace, fieldSelector: 'metadata.name=coredns' }),
     core(signal).listNamespacedPod({ namespace, labelSelector: kubeProxyPods }),
     core(signal).listNode(),
     apps(signal).listNamespacedDaemonSet({ namespace: flannelPlace.namespace, fieldSelector: `metadata.name=${flannelPlace.name}` }),
     core(signal).listNamespacedPod({ namespace: flannelPlace.namespace }),
+    apps(signal).listNamespacedDaemonSet({ namespace, fieldSelector: `metadata.name=${nodeDnsName}` }),
+    core(signal).listNamespacedPod({ namespace, labelSelector: writeSelector({ matchLabels: nodeDnsLabels }) }),
   ]);
   // A Machine in breakfix may be broken although its Node is Ready, and Slipway copies no new images to it.
   const reachable = nodes.items
@@ -29,6 +33,7 @@ export async function listAddonRollouts({ core, apps }: ApiClients, signal: Abor
   return [
     ...daemonSets.items.map((daemonSet) => daemonSetRollout(daemonSet, { pods: pods.items, reachable })),
     ...deployments.items.map(deploymentRollout),
+    ...copies.items.map((daemonSet) => daemonSetRollout(daemonSet, { pods: copiedPods.items, reachable })),
     ...flannels.items.map((daemonSet) => daemonSetRollout(daemonSet, { pods: podsOf(daemonSet.metadata?.uid), reachable })),
   ];
 }

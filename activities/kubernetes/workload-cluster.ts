@@ -177,6 +177,10 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
       for (const object of wanted) await api.send(object, 'apply');
     },
 
+    async patchObject(access, patch, signal) {
+      await ifThere((await clientsOf(access)).objects(signal).send(patch, 'merge'));
+    },
+
     async deleteObject(access, { apiVersion, kind, metadata: { name, namespace } }, signal) {
       const metadata = { name, ...(typeof namespace === 'string' && { namespace }) };
       await ifThere((await clientsOf(access)).objects(signal).delete({ apiVersion, kind, metadata }));

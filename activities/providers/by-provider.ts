@@ -135,6 +135,7 @@ export function byProvider<Name extends string>(
       forgetConditions: on(({ workload }, ...args) => workload.forgetConditions(...args)),
       approveServingRequests: on(({ workload }, ...args) => workload.approveServingRequests(...args)),
       reachesKubelet: on(({ workload }, ...args) => workload.reachesKubelet(...args)),
+      patchObject: on(({ workload }, ...args) => workload.patchObject(...args)),
       rewriteSecrets: on(({ workload }, ...args) => workload.rewriteSecrets(...args)),
       deleteLoadBalancers: on(({ workload }, ...args) => workload.deleteLoadBalancers(...args)),
       updateNode: on(({ workload }, ...args) => workload.updateNode(...args)),

@@ -103,6 +103,8 @@ export interface WorkloadCluster {
   deleteLoadBalancers(access: ApiAccess, signal: AbortSignal): Promise<readonly string[]>;
   /** Applies the objects in this order with server-side apply, as field manager "slipway". */
   apply(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<void>;
+  /** Sends a JSON merge patch to the object that it names, if that exists. Unlike `apply`, it keeps the fields that Slipway has applied. */
+  patchObject(access: ApiAccess, patch: DeliveredObject, signal: AbortSignal): Promise<void>;
   /** Deletes an object, if it exists. */
   deleteObject(access: ApiAccess, object: DeliveredObject, signal: AbortSignal): Promise<void>;
   /**

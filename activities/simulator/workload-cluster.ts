@@ -50,6 +50,8 @@ export function createSimulatedWorkloadCluster({ send }: SimulatorClient): Workl
     rewriteSecrets: async () => undefined,
     deleteLoadBalancers: async () => [],
     apply,
+    // Slipway patches objects only in clusters on hosts.
+    patchObject: async (_access, { kind }) => Promise.reject(new TypeError(`the simulator cannot patch a ${kind}`)),
     async deleteObject({ clusterUid }, object, signal) {
       for (const stored of readStoredObject(object)) await send('deleteObject', { cluster: clusterUid, object: stored }, signal);
     },

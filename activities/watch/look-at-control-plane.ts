@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { hasLostQuorum } from '../../domain/quorum/membership.ts';
 import type { MembersAnswer, WatchedFacts } from '../../domain/health/judge-control-plane.ts';
+import type { WatchedNode } from '../../domain/health/judge-nodes.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { joinedControlPlanes, type Machine } from '../../domain/state/machine.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
@@ -33,6 +34,8 @@ export function createControlPlaneLook(
     readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
     readonly members: Pick<EtcdMembers, 'observe'>;
     readonly measure: MeasureControlPlane;
+    /** Gets the Nodes of each check that has listed them. */
+    readonly sawNodes?: (request: LookRequest, nodes: readonly WatchedNode[], signal: AbortSignal) => void;
     readonly now: () => number;
   },
 ): ControlPlaneLook {
@@ -63,6 +66,7 @@ export function createControlPlaneLook(
       lookAtNodes(request, observe),
       measure(request, signal),
     ]);
+    if (nodes?.known === true) deps.sawNodes?.(request, nodes.value, signal);
     const infrastructure = listed.known
       ? { ...listed, value: listed.value.map(({ machine, state }) => ({ name: machine, state })) }
       : listed;

@@ -36,7 +36,11 @@ const hideEveryMs = 10 * 60_000;
 const nodesOfEachLook = 100;
 const nodesEveryMs = 18_000;
 
-export type LookRequest = ClusterScope & { readonly machines: readonly Machine[]; readonly desired: DesiredCluster };
+export type LookRequest = ClusterScope & {
+  readonly machines: readonly Machine[];
+  readonly desired: DesiredCluster;
+  readonly isPaused?: true;
+};
 type Observe = ReturnType<typeof createObserver>;
 type SeenBesideMachines = Pick<WatchedFacts, 'backends'> & { readonly drift: readonly SeenPart[] };
 

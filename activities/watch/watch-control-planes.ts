@@ -88,7 +88,8 @@ export function createControlPlaneWatch(deps: {
       return;
     }
     const { identity: cluster, machines, allocation, desired } = record;
-    const facts = await deps.look({ cluster, machines, allocation, desired }, signal);
+    const paused = record.standing?.paused && { isPaused: true as const };
+    const facts = await deps.look({ cluster, machines, allocation, desired, ...paused }, signal);
     const seen = judgeControlPlane({ machines, desired }, { ...facts, probes: prober.judge(cluster.uid) }, known.told);
     if (signal.aborted) return;
     const found = confirmHealth(known.told, { before: known.seen ?? known.told, seen });

@@ -9,8 +9,8 @@ import type { ObservedNode } from '../state/observation.ts';
 export type NodeReachability = 'answers' | 'silent' | 'lost';
 
 /**
- * How long a Node's kubelet may stop reporting before the Node counts as lost. Kubernetes leaves Pods on such a Node for the same time
- * (their toleration of node.kubernetes.io/unreachable).
+ * How long a Node's kubelet may stop reporting before the Node counts as lost. By default, Kubernetes leaves Pods on such a Node for the
+ * same time. On hosts it evicts those of Deployments sooner, but a drain must also protect all others.
  */
 const patienceMs = 300_000;
 

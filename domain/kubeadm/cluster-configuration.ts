@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { ControlPlaneComponent, DesiredCluster, EnvironmentVariable, ExtraArgs } from '../../api/desired-cluster.ts';
 import { providerOf } from '../../api/provider-name.ts';
+import { tolerationArgs } from '../lost-host/precautions.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import { apiAddress, clusterEndpoint } from '../network/reach.ts';
 import { isOlder } from '../version/oldest-version.ts';
@@ -49,7 +50,11 @@ export function clusterConfiguration(request: {
       dnsDomain: network.serviceDomain,
     },
     apiServer: {
-      ...component({ ...configuration.apiServer, ...guardApiServer(controlPlane) }, { ...profiling, ...login }, collectLess),
+      ...component(
+        { ...configuration.apiServer, ...guardApiServer(controlPlane) },
+        { ...profiling, ...login, ...tolerationArgs(request) },
+        collectLess,
+      ),
       // The certificate must be valid for 127.0.0.1, because the provider host reaches the API server through a port on that address.
       certSANs: [
         ...new Set([

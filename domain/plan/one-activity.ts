@@ -1,4 +1,5 @@
 import { abilitiesOf } from '../../api/provider-abilities.ts';
+import { choosePrecautions } from '../lost-host/precautions.ts';
 import { addonImageSources } from '../steps/machine-inputs.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
@@ -14,6 +15,7 @@ export function isOneActivity(state: ClusterState, planned: PlannedStep): boolea
   const id = plannedId(identity.name, planned);
   if (steps.some((step) => step.id === id && step.state === 'Blocked')) return false;
   if (kind === 'EnsureInfrastructure') return true;
+  if (kind === 'InstallAddons' && choosePrecautions(state) !== undefined) return false;
   if (kind === 'InstallAddons') return desired.networkAddon === undefined && (desired.resourceSets ?? earlierSets ?? []).length === 0;
   const machine = kind === 'ProvisionMachine' ? machines.find((candidate) => candidate.name === name) : undefined;
   if (machine !== undefined && abilitiesOf(machine.infrastructure).lacksSoftware === true) return false;

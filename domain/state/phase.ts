@@ -104,6 +104,7 @@ type OfCluster =
   | 'new endpoint'
   | 'former endpoint'
   | 'network add-on'
+  | 'precautions for a lost host'
   | 'former access'
   | 'former access of workloads'
   | 'Pod network'

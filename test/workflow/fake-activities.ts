@@ -232,6 +232,7 @@ function hostActivities(act: Act): FakedHostActivities {
     tryToDeleteNode: answering('tryToDeleteNode', { left: [] }),
     waitForApiServer: () => act('waitForApiServer'),
     installNetworkAddon: () => act('installNetworkAddon'),
+    takePrecautions: answering('takePrecautions', []),
     applyResourceSet: answering('applyResourceSet', { warnings: [], hasWorkloads: false, hasNetwork: false }),
     waitForResourceSets: answering('waitForResourceSets', { left: [] }),
     installRelease: answering('installRelease', { did: 'installed', workloads: [], warnings: [] }),

@@ -5,6 +5,7 @@ import type { StepInput } from '../../domain/steps/step-input.ts';
 import { runStep } from './step-run.ts';
 import { clusterScope, malformed } from './step-context.ts';
 import type { StepResult, RunOf } from './perform-step.ts';
+import { takePrecautions } from './take-precautions.ts';
 import { warnUnlessAvailable } from './await-resource-sets.ts';
 
 /**
@@ -29,6 +30,7 @@ export async function applyAddons(input: StepInput<'InstallAddons'>, run: RunOf<
     const policies = controlPlane.safeguards?.networkPolicies === true ? { networkPolicies: true as const } : {};
     await skippable('network add-on', ({ quick }) => quick.installNetworkAddon({ ...scope, machine, podCIDR, apiServerPort, ...policies }));
   }
+  await takePrecautions(input, run);
   let [hasWorkloads, hasNetwork] = [false, false];
   for (const set of resourceSets.filter(({ afterCharts }) => !(afterCharts && input.beforeCharts))) {
     const applied = await skippable(`ClusterResourceSet ${set.name}`, ({ quick }) =>

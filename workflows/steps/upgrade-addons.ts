@@ -5,6 +5,7 @@ import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
 import { updateFlannel } from './flannel.ts';
 import { runStep } from './step-run.ts';
+import { takePrecautions } from './take-precautions.ts';
 import { repeatKubeadm } from './repeat-kubeadm.ts';
 import { clusterScope, malformed } from './step-context.ts';
 
@@ -26,6 +27,8 @@ export async function upgradeAddons(input: StepInput<'UpgradeAddons'>): Promise<
         remote.upgradeAddons({ ...clusterScope(input), machine, desired, version, step, generation, retries }),
       ),
     );
+    // kubeadm has rewritten CoreDNS's Deployment and Service.
+    await takePrecautions(input, run);
     await updateFlannel(input, run, { machine, isRestore: false });
     await run.skippable(addonsRolledOut, ({ draining }) => draining.waitForAddons(clusterScope(input)));
   });

@@ -40,7 +40,7 @@ async function startRequests(container: string, name: string, url: string) {
   const loop = `for _ in $(seq 3600); do [ -e ${flag} ] || break; echo "\${EPOCHREALTIME/,/.} $(${curl})" >>${log} & sleep 0.25; done`;
   await readInside(container, `: >${log}; touch ${flag}; setsid bash -c ${quote(loop)} >/dev/null 2>&1 &`);
   return {
-    async read(): Promise<readonly Request[]> {
+    read: async (): Promise<readonly Request[]> => {
       const lines = (await readInside(container, `sort -n ${log}`)).split('\n').filter((line) => line !== '');
       return lines.map((line) => {
         const [seconds, answer = ''] = line.split(' ');

@@ -86,6 +86,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   waitForHealthyMembers: wherePlanned,
   waitForApiServer: everywhere,
   installNetworkAddon: everywhere,
+  takePrecautions: { not: 'only for hosts: test/unit/activities/watch/keep-precautions.test.ts repeats its work' },
   applyResourceSet: { in: ['workers'] },
   waitForResourceSets: { in: ['workers'] },
   waitForWorkloads: { not: 'only reads, and no scenario has a chart' },

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { onHosts } from '../lost-host/samples.ts';
 import { isOneActivity } from '../../../../domain/plan/one-activity.ts';
 import { clusterWith, machine, step as stepOf } from '../support/clusters.ts';
 
@@ -36,6 +37,7 @@ test.each([
     addons,
     false,
   ],
+  ['installs add-ons and precautions on hosts runs as a workflow of its own', { ...cluster, desired: onHosts(1, 1) }, addons, false],
   ['joins a worker runs as a workflow of its own', cluster, { kind: 'JoinWorker', machine: 'w-1', reasons: [] } as const, false],
 ])('the step that %s', (_what, state, step, isOne) => {
   expect(isOneActivity(state, step)).toBe(isOne);
