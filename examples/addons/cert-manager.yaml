@@ -21,6 +21,8 @@ spec:
   valuesTemplate: |
     crds:
       enabled: true
+    webhook:
+      replicaCount: 2 # while none answers, the API server refuses cert-manager's objects
 ---
 # The chart cannot create the issuer, so this set delivers it.
 apiVersion: addons.cluster.x-k8s.io/v1beta2

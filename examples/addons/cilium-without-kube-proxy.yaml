@@ -26,7 +26,7 @@ spec:
     ipam:
       mode: kubernetes # uses the Cluster's Pod network; Cilium's own 10.0.0.0/8 overlaps most Service networks
     operator:
-      replicas: 1 # each replica needs a Node of its own
+      replicas: {{ min 2 .ControlPlane.spec.replicas }} # each replica needs a Node of its own
     kubeProxyReplacement: true
     # Without kube-proxy, the Service "kubernetes" does not work until Cilium runs.
     k8sServiceHost: "{{ .Cluster.spec.controlPlaneEndpoint.host }}"

@@ -22,4 +22,4 @@ spec:
     ipam:
       mode: kubernetes # uses the Cluster's Pod network; Cilium's own 10.0.0.0/8 overlaps most Service networks
     operator:
-      replicas: 1 # each replica needs a Node of its own
+      replicas: {{ min 2 .ControlPlane.spec.replicas }} # each replica needs a Node of its own

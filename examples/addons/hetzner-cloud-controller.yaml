@@ -20,6 +20,7 @@ spec:
   releaseName: hetzner-cloud-controller
   namespace: kube-system
   valuesTemplate: |
+    kind: DaemonSet # a Pod on each control plane, so another takes over if a host is lost
     env:
       HCLOUD_LOAD_BALANCERS_LOCATION: {value: nbg1}
       HCLOUD_LOAD_BALANCERS_USE_PRIVATE_IP: {value: "true"} # the firewall closes the public addresses

@@ -17,6 +17,8 @@ spec:
   namespace: kube-system
   valuesTemplate: |
     controller:
+      # A Pod's volume follows it from a lost host only while a controller runs.
+      replicaCount: {{ min 2 .ControlPlane.spec.replicas }}
       volumeExtraLabels:
         cluster: "{{ .Cluster.metadata.name }}"
       nodeSelector:

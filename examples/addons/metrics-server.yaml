@@ -15,5 +15,6 @@ spec:
   releaseName: metrics-server
   namespace: kube-system
   valuesTemplate: |
+    replicas: 2 # while none answers, autoscaling stops and no Namespace can be deleted
     # If the cluster lacks the safeguard kubeletServingCertificates (docs/security.md), add --kubelet-insecure-tls.
     args: []

@@ -17,6 +17,10 @@ spec:
   namespace: kube-system
   valuesTemplate: |
     clusterID: "slipway-{{ .Cluster.metadata.name }}" # stored in each volume's metadata
+    csi:
+      plugin:
+        controllerPlugin:
+          replicas: 2 # a Pod's volume follows it from a lost host only while a controller runs
     secret:
       enabled: true
       name: cloud-config
