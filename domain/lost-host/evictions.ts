@@ -1,5 +1,4 @@
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
-import type { WatchedNode } from '../health/judge-nodes.ts';
 import { controlPlaneTaintKey } from '../rollout/template-parts.ts';
 
 /**
@@ -61,6 +60,12 @@ export function shortenToleration({ metadata, spec }: TolerantPod, seconds: numb
   return { apiVersion: 'v1', kind: 'Pod', metadata: identity, spec: { tolerations } };
 }
 
+export type SeenNode = {
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly taints: readonly { readonly key: string; readonly effect: string }[];
+};
+
 const excludedLabel = 'node.kubernetes.io/exclude-disruption';
 /** Value of the label that marks it as Slipway's. Kubernetes ignores the value. */
 const bySlipway = 'slipway';
@@ -69,7 +74,7 @@ const bySlipway = 'slipway';
  * Returns patches that keep an outage of the endpoint from evicting Pods. Kubernetes evicts nothing while all Nodes are unreachable, but
  * the kubelets of control planes use their own API servers and stay Ready. The label leaves control planes that run no Pods out of that count.
  */
-export function excludeControlPlanes(nodes: readonly Pick<WatchedNode, 'name' | 'labels' | 'taints'>[]): readonly DeliveredObject[] {
+export function excludeControlPlanes(nodes: readonly SeenNode[]): readonly DeliveredObject[] {
   return nodes.flatMap(({ name, labels, taints }) => {
     const isReserved = taints.some(({ key, effect }) => key === controlPlaneTaintKey && effect === 'NoSchedule');
     if (labels[excludedLabel] !== (isReserved ? undefined : bySlipway)) return [];

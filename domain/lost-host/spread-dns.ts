@@ -1,9 +1,8 @@
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
 import { selects, type LabelSelector } from '../../api/label-selector.ts';
-import { dnsNamespace as namespace } from '../drain/keep-dns.ts';
-import type { WatchedNode } from '../health/judge-nodes.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { controlPlaneTaintKey } from '../rollout/template-parts.ts';
+import type { SeenNode } from './evictions.ts';
 
 type Texts = Readonly<Record<string, string>>;
 type Named = { readonly metadata: { readonly name: string; readonly uid: string; readonly annotations: Texts } };
@@ -37,6 +36,7 @@ export type DnsFacts = {
 
 export type ObjectChange = readonly ['apply' | 'patchObject' | 'deleteObject', DeliveredObject];
 
+const namespace = 'kube-system';
 export const nodeDnsName = 'coredns-per-node';
 export const nodeDnsLabels = { 'slipway.dev/dns': 'per-node' };
 const daemonSetHead = { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: nodeDnsName, namespace } };
@@ -129,7 +129,7 @@ const spreadEveryMs = 60 * 60_000;
  */
 export function decideSpread(
   facts: DnsFacts,
-  seen: { readonly placed: readonly (string | undefined)[]; readonly nodes: readonly WatchedNode[]; readonly now: number },
+  seen: { readonly placed: readonly (string | undefined)[]; readonly nodes: readonly SeenNode[]; readonly now: number },
 ): DeliveredObject | undefined {
   const { placed, nodes, now } = seen;
   if (facts.deployment === undefined || isSwitchedOff(facts)) return undefined;
