@@ -46,6 +46,7 @@ export async function startTestHosts({
   label,
   image = `slipway/base:${versions.debian}`,
   shared = {},
+  writable = {},
   subnet,
 }: {
   readonly count: number;
@@ -53,6 +54,8 @@ export async function startTestHosts({
   readonly image?: string;
   /** Read-only mounts: for each path in a host, the path on this computer. */
   readonly shared?: Readonly<Record<string, string>>;
+  /** The same, for folders that the hosts write to. */
+  readonly writable?: Readonly<Record<string, string>>;
   /** A /24 network that need not be private. Its Docker network is internal, so that no packet leaves this computer. */
   readonly subnet?: string;
 }): Promise<TestHosts> {
@@ -80,7 +83,8 @@ export async function startTestHosts({
       HostConfig: {
         ...machineRights(limits),
         Mounts: [{ Type: 'volume', Source: '', Target: '/var' }, ...kernelModulesMount(limits)],
-        Binds: Object.entries(shared).map(([target, source]) => `${source}:${target}:ro`),
+        Binds: [
+...Object.entries(shared).map(([target, source]) => `${source}:${target}:ro`), ...Object.entries(writable).map(([target, source]) => `${source}:${target}`)],
         Tmpfs: { '/run': '', '/tmp': '' },
         NetworkMode: id,
         // Docker restarts the container when the simulated host reboots.
