@@ -22,41 +22,35 @@ export const selfFenceSeconds = {
 /** The longest round of the host's loop. A confirmation can be that old when the host counts it. */
 const roundSeconds = 15;
 
-/** How long most witnesses must have held the order before it is proof. */
+const marginSeconds = 15;
+
+/** How long most witnesses must have held the order before it is proof. The watchdog acts no later than the reboot would. */
 export const orderSeconds =
-  roundSeconds + selfFenceSeconds.unconfirmed + Math.max(selfFenceSeconds.stopping, selfFenceSeconds.watchdog) + 15;
+  roundSeconds + selfFenceSeconds.unconfirmed + selfFenceSeconds.stopping + marginSeconds;
 
 export type Witness = Pick<Machine, 'name' | 'address'>;
 
 /**
- * Returns each Machine's witnesses by its name: two or four, or none in a cluster of fewer than three. Half of them are workers where
- * there are enough, so that the loss of all control planes stops no Pod. Each Machine asks its successors on a ring of hashed names, which
- * spreads the questions and changes few lists when a Machine comes or goes.
+ * Returns each Machine's witnesses by its name: two or four, or none in a cluster of fewer than three. Workers come first, so that the loss
+ * of all control planes stops no Pod. Each Machine asks its successors on a ring of hashed names, which spreads the questions and changes
+ * few lists when a Machine comes or goes. A Machine that leaves is no witness, but has some, because it may still run Pods.
  */
 export function chooseWitnesses({ desired, machines }: Pick<ClusterState, 'desired' | 'machines'>): Map<string, readonly Witness[]> {
   if (desired.selfFencing === undefined) return new Map();
-  const isServing = (machine: Machine): boolean => hasJoined(machine) && isStaying(machine);
-  const ring = machines
-    .filter(isServing)
-    .map((machine) => ({ machine, place: canonicalHash(machine.name) }))
-    .toSorted((a, b) => (a.place < b.place ? -1 : 1))
-    .map(({ machine }) => machine);
-  const { worker: workers = [], 'control-plane': controlPlanes = [] } = Object.groupBy(ring, ({ role }) => role);
-  const choose = (own: Machine, index: number): readonly Witness[] => {
-    const nextOf = (group: readonly Machine[]): readonly Machine[] => {
-      const start = group.includes(own) ? group.indexOf(own) + 1 : index;
-      const five = Array.from({ length: Math.min(5, group.length) }, (_, step) => group[(start + step) % group.length] ?? own);
-      return five.filter((other) => other !== own);
+  const all = machines.map((machine) => ({ machine, place: canonicalHash(machine.name) })).toSorted((a, b) => (a.place < b.place ? -1 : 1));
+  const serving = all.filter(({ machine }) => hasJoined(machine) && isStaying(machine));
+  const { worker: workers = [], 'control-plane': controlPlanes = [] } = Object.groupBy(serving, ({ machine }) => machine.role);
+  const choose = (own: (typeof all)[number]): readonly Witness[] => {
+    const nextOf = (ring: typeof all) => {
+      const start = Math.max(0, ring.findIndex(({ place }) => place > own.place));
+      return [...new Set([...ring.slice(start, start + 5), ...ring.slice(0, 5)])].filter((other) => other !== own);
     };
-    const [ofWorkers, ofControlPlanes] = [nextOf(workers), nextOf(controlPlanes)];
-    const others = ofWorkers.length + ofControlPlanes.length;
-    const count = others < 2 ? 0 : others < 4 || ofWorkers.length === 1 ? 2 : 4;
-    const chosen = [...ofWorkers.slice(0, count / 2), ...ofControlPlanes, ...ofWorkers.slice(count / 2)].slice(0, count);
-    return chosen.map(({ name, address }) => ({ name, address }));
+    const others = [...nextOf(workers), ...nextOf(controlPlanes)];
+    // One other worker is half of two witnesses, but not of four.
+    const count = others.length < 2 ? 0 : others.length < 4 || nextOf(workers).length === 1 ? 2 : 4;
+    return others.slice(0, count).map(({ machine: { name, address } }) => ({ name, address }));
   };
-  // A Machine that leaves has witnesses to its end, because it may still run Pods.
-  const leaving = machines.filter((machine) => !isServing(machine));
-  return new Map([...ring, ...leaving].map((machine, index) => [machine.name, choose(machine, index)]));
+  return new Map(all.map((own) => [own.machine.name, choose(own)]));
 }
 
 /** What a witness says when it is given the order against a host. */

@@ -55,6 +55,10 @@ import {
 import { beginStagingScript, receiveRuntimeScript, switchRuntimeScript } from '../../../domain/hosts/runtime-scripts.ts';
 import { installLoginScript, removeLoginScript } from '../../../domain/hosts/own-login.ts';
 import { lookForVolumeFilesScript, wipeVolumeFilesScript } from '../../../domain/hosts/volume-files.ts';
+import { guardFolder, guardLibrary } from '../../../domain/hosts/guard-library.ts';
+import { guardHostScript } from '../../../domain/hosts/guard-scripts.ts';
+import { orderScript, selfFenceScripts } from '../../../domain/hosts/self-fence-scripts.ts';
+import { shutdownScripts } from '../../../domain/hosts/shutdown-scripts.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
@@ -71,6 +75,8 @@ const [kept, share] = [
 
 /** Examples of the scripts that take arguments, by the name of their function. */
 const rendered = {
+  guardHostScript: guardHostScript('w-1', [controlPlane]),
+  orderScript: orderScript(controlPlane, { node: 'cp-1', renewedAt: '1', version: '2', readAt: '3' }),
   endShareScript: endShareScript(share),
   readAuditLogScript: readAuditLogScript(['/var/log/a b/audit.log']),
   receiveCopyScript: receiveCopyScript({ key: 'demo/uid/id.slipway-backup', sha256: 'ab' }),
@@ -192,7 +198,10 @@ test('shellcheck finds nothing in the scripts that Slipway sends to machines', a
   const functions = exported.flatMap(([name, value]) => (typeof value === 'function' ? name : []));
   expect(functions.toSorted()).toEqual([...Object.keys(rendered), ...inGoldenFiles].toSorted());
   const golden = globSync(join(root, 'test/golden/**/*.sh')).map((file) => [basename(file, '.sh'), readFileSync(file, 'utf8')] as const);
-  const scripts = [...exported, ...Object.entries(rendered), ...golden, ['installTools', installTools(['curl'])] as const];
+  const guards = Object.entries({ ...shutdownScripts, ...selfFenceScripts }).map(
+    ([name, text]) => [name, text.replace(`. ${guardFolder}/library`, () => guardLibrary('w-1'))] as const,
+  );
+  const scripts = [...exported, ...Object.entries(rendered), ...golden, ...guards, ['installTools', installTools(['curl'])] as const];
   const folder = scratchOfTest();
   const files = scripts.flatMap(([name, text]) => {
     if (typeof text !== 'string') return [];
