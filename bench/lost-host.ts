@@ -38,7 +38,8 @@ async function measure(checkout: string): Promise<Record<keyof typeof rows, Outa
   await using stack = new AsyncDisposableStack();
   stack.defer(() => rm(root, { recursive: true }));
   const env = { ...process.env, SLIPWAY_HOME: root, SLIPWAY_NO_SERVICE: '1', SLIPWAY_OPEN: '1', NO_COLOR: '1' };
-  const slipway = async (...args: readonly string[]) => (await runCommand(process.execPath, [join(checkout, 'cli/bin.mjs'), ...args], env)).output;
+  const slipway = async (...args: readonly string[]) =>
+    (await runCommand(process.execPath, [join(checkout, 'cli/bin.mjs'), ...args], env)).output;
   if (checkout !== thisCheckout) await useOwnSoftware({ home: localHome(env), env });
   await runCommand(process.execPath, [join(checkout, 'setup/main.mjs'), '--only', 'hosts'], env);
   await slipway('up', '--port', String(flags.port), '--ui-port', String(flags['ui-port']));
@@ -61,7 +62,12 @@ async function measure(checkout: string): Promise<Record<keyof typeof rows, Outa
   };
 
   /** Runs a StatefulSet on a host, loses the host, and waits until the cluster is whole again. `beside` keeps the host away until it ends. */
-  async function lose(name: keyof typeof rows, host: NodeHost, fail: (container: string) => Promise<unknown>, beside?: (since: number) => Promise<void>) {
+  async function lose(
+    name: keyof typeof rows,
+    host: NodeHost,
+    fail: (container: string) => Promise<unknown>,
+    beside?: (since: number) => Promise<void>,
+  ) {
     const writer = await startSingleWriter(kubectl, { name, on: host.node, folder: lab.folder });
     const since = Date.now();
     await fail(host.container);
@@ -76,7 +82,16 @@ async function measure(checkout: string): Promise<Record<keyof typeof rows, Outa
   }
 
   // The first host to go is one that CoreDNS runs on. Each is lost only once, because a second failure within an hour costs its Machine.
-  const dnsNode = await kubectl('-n', 'kube-system', 'get', 'pods', '-l', 'pod-template-hash,k8s-app=kube-dns', '-o', 'jsonpath={.items[0].spec.nodeName}');
+  const dnsNode = await kubectl(
+    '-n',
+    'kube-system',
+    'get',
+    'pods',
+    '-l',
+    'pod-template-hash,k8s-app=kube-dns',
+    '-o',
+    'jsonpath={.items[0].spec.nodeName}',
+  );
   const [first, second, third] = nodes.toSorted((a, b) => Number(b.node === dnsNode) - Number(a.node === dnsNode));
   if (first === undefined || second === undefined || third === undefined) throw new Error('the cluster has not three Nodes');
   const probers = await startDnsProbers(kubectl, [second, third]);
@@ -84,7 +99,10 @@ async function measure(checkout: string): Promise<Record<keyof typeof rows, Outa
   let others: Record<'dns' | 'deployment', Outage> | undefined;
   const dnsIsBackAt = async (since: number): Promise<number> => {
     const lastFailure = async () => Math.max(since, ...(await probers.report(since)).flatMap(({ failedAt }) => failedAt));
-    return until('DNS', async () => ((await lastFailure()) < Date.now() - 15_000 ? lastFailure() : undefined), { everyMs: 3000, timeoutMs: 60_000 });
+    return until('DNS', async () => ((await lastFailure()) < Date.now() - 15_000 ? lastFailure() : undefined), {
+      everyMs: 3000,
+      timeoutMs: 60_000,
+    });
   };
   const alone = await lose('alone', first, lab.pullPlug, async (since) => {
     const deployment = await timeOf('deployment', since, onlyPod.servesAgainAt(flags.patience * 1000));
@@ -102,6 +120,11 @@ removeOnSignals();
 const [ours, theirs] = [await measure(thisCheckout), await measure(flags.checkout)];
 const show = ({ seconds, isOver }: Outage): string => `${isOver ? '> ' : ''}${seconds.toFixed(0)} s`;
 const ratioOf = (own: Outage, other: Outage): string => `${other.isOver ? '< ' : ''}${(own.seconds / other.seconds).toFixed(2)}`;
-const lines = (['dns', 'deployment', 'off', 'cut', 'alone'] as const).map((row) => [rows[row], show(theirs[row]), show(ours[row]), ratioOf(ours[row], theirs[row])]);
+const lines = (['dns', 'deployment', 'off', 'cut', 'alone'] as const).map((row) => [
+  rows[row],
+  show(theirs[row]),
+  show(ours[row]),
+  ratioOf(ours[row], theirs[row]),
+]);
 printTable(['SERVES AGAIN', flags.against, 'THIS CHECKOUT', 'RATIO'], lines);
 await writeResults({ ...(await describeRun()), against: flags.against, theirs, ours }, 'lost-host');

@@ -25,8 +25,7 @@ const roundSeconds = 15;
 const marginSeconds = 15;
 
 /** How long most witnesses must have held the order before it is proof. The watchdog acts no later than the reboot would. */
-export const orderSeconds =
-  roundSeconds + selfFenceSeconds.unconfirmed + selfFenceSeconds.stopping + marginSeconds;
+export const orderSeconds = roundSeconds + selfFenceSeconds.unconfirmed + selfFenceSeconds.stopping + marginSeconds;
 
 export type Witness = Pick<Machine, 'name' | 'address'>;
 
@@ -42,7 +41,10 @@ export function chooseWitnesses({ desired, machines }: Pick<ClusterState, 'desir
   const { worker: workers = [], 'control-plane': controlPlanes = [] } = Object.groupBy(serving, ({ machine }) => machine.role);
   const choose = (own: (typeof all)[number]): readonly Witness[] => {
     const nextOf = (ring: typeof all) => {
-      const start = Math.max(0, ring.findIndex(({ place }) => place > own.place));
+      const start = Math.max(
+        0,
+        ring.findIndex(({ place }) => place > own.place),
+      );
       return [...new Set([...ring.slice(start, start + 5), ...ring.slice(0, 5)])].filter((other) => other !== own);
     };
     const others = [...nextOf(workers), ...nextOf(controlPlanes)];

@@ -76,6 +76,11 @@ export const database = [
  */
 export async function makeLocalVolume(machine: string, container = machine): Promise<object> {
   await readInside(container, `mkdir -p /var/db && echo ${machine} > /var/db/rows`);
+  return localVolume(machine);
+}
+
+/** Returns a `local` PersistentVolume for the folder /var/db of a Machine. */
+export function localVolume(machine: string): object {
   const hostname = { key: 'kubernetes.io/hostname', operator: 'In', values: [machine] };
   return {
     apiVersion: 'v1',

@@ -1,11 +1,17 @@
 import { execFile } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { docker } from '../../e2e/harness/docker.ts';
 import { createProvisioner, gateway, image } from '../hosts/container-cloud.ts';
 import type { Guests } from './stand-in.ts';
+import { sharedFolder } from '../hosts/single-writer.ts';
 
 const execute = promisify(execFile);
+
+/** Returns the folder that all guests mount at `sharedFolder`. */
+export const sharedOfGuests = (folder: string): string => join(folder, 'shared');
 
 /**
  * Runs a stand-in's machines as hosts in containers, which can install packages. The test's file must call `useContainerCloud`, and make
@@ -15,7 +21,12 @@ export async function containerGuests(folder: string, privateNetwork?: string): 
   const { command, args } = await createProvisioner(folder);
   const sources = await execute('docker', ['run', '--rm', '--entrypoint=sh', image, '-c', 'cat /etc/apt/sources.list.d/*']);
   const mirror = new URL(/^URIs: (\S+)/m.exec(sources.stdout)?.[1] ?? '').hostname;
-  const options = [...args, `--add-host=${mirror}:${(await lookup(mirror, 4)).address}`];
+  await mkdir(sharedOfGuests(folder), { recursive: true });
+  const options = [
+    ...args,
+    `--add-host=${mirror}:${(await lookup(mirror, 4)).address}`,
+    `--volume=${sharedOfGuests(folder)}:${sharedFolder}`,
+  ];
   async function ask(kind: string, order: string, userData = '', own: readonly string[] = []): Promise<void> {
     const asking = execute(command, [...options, ...own], { env: { ...process.env, TOKEN: 'canary-of-the-cloud' } });
     asking.child.stdin?.end(JSON.stringify({ kind, order, userData, tags: { 'test-guest': order }, parameters: { image } }));

@@ -29,7 +29,12 @@ export async function startFenceLab(root: string, label: string) {
     status: ['docker', 'inspect', '--format', '{{.State.Running}}', '{name}'],
   };
   const hosts = lab.hosts.map(({ name, address }) => ({ name, address }));
-  const pool = { apiVersion: 'slipway.dev/v1alpha1', kind: 'SSHHostPool', metadata: { name: 'default' }, spec: { user: 'lender', power, hosts } };
+  const pool = {
+    apiVersion: 'slipway.dev/v1alpha1',
+    kind: 'SSHHostPool',
+    metadata: { name: 'default' },
+    spec: { user: 'lender', power, hosts },
+  };
   await writeFile(poolFile, stringify(pool));
   return {
     ...lab,

@@ -64,7 +64,11 @@ async function untilWhole(): Promise<void> {
     async () => (await kubectl('-n', 'kube-node-lease', 'get', 'leases', '-o', `jsonpath=${armed}`)).split(' ').length === 6,
     patiently,
   );
-  await untilTrue('the end of all operations', async () => !/Running/.test(await slipway('get', 'operations', '--cluster', cluster)), patiently);
+  await untilTrue(
+    'the end of all operations',
+    async () => !/Running/.test(await slipway('get', 'operations', '--cluster', cluster)),
+    patiently,
+  );
 }
 
 beforeAll(async () => {
@@ -201,7 +205,10 @@ describe('with power commands', () => {
     const host = await startWriter({ holdsEndpoint: true });
     const since = Date.now();
     await cutOff(host.container);
-    await untilTrue('the cut', async () => !(await docker.getContainer(host.container).inspect()).State.Running, { everyMs: 50, timeoutMs: 300_000 });
+    await untilTrue('the cut', async () => !(await docker.getContainer(host.container).inspect()).State.Running, {
+      everyMs: 50,
+      timeoutMs: 300_000,
+    });
     await killWorker();
     await expectMoved(host, since, /fence: .*its host is off/);
   });

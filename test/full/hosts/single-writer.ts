@@ -34,7 +34,10 @@ function statefulSet(name: string, on: string): object {
     name,
     image: probeImage,
     command: ['/usr/bin/sh', '-c', script(name).replaceAll('$(', '$$$$(')],
-    env: Object.entries({ POD: 'metadata.uid', NODE: 'spec.nodeName' }).map(([key, fieldPath]) => ({ name: key, valueFrom: { fieldRef: { fieldPath } } })),
+    env: Object.entries({ POD: 'metadata.uid', NODE: 'spec.nodeName' }).map(([key, fieldPath]) => ({
+      name: key,
+      valueFrom: { fieldRef: { fieldPath } },
+    })),
     volumeMounts: mounts.map(([mountPath], index) => ({ name: `v${index}`, mountPath, readOnly: mountPath in borrowed })),
     securityContext: { runAsUser: 0 },
   };

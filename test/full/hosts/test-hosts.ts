@@ -84,7 +84,9 @@ export async function startTestHosts({
         ...machineRights(limits),
         Mounts: [{ Type: 'volume', Source: '', Target: '/var' }, ...kernelModulesMount(limits)],
         Binds: [
-...Object.entries(shared).map(([target, source]) => `${source}:${target}:ro`), ...Object.entries(writable).map(([target, source]) => `${source}:${target}`)],
+          ...Object.entries(shared).map(([target, source]) => `${source}:${target}:ro`),
+          ...Object.entries(writable).map(([target, source]) => `${source}:${target}`),
+        ],
         Tmpfs: { '/run': '', '/tmp': '' },
         NetworkMode: id,
         // Docker restarts the container when the simulated host reboots.

@@ -12,7 +12,8 @@ const silent: FenceFacts = {
   witnesses: { whyNot: 'its host does not fence itself' },
   cut: { inMs: 0 },
 };
-const withPower = (power: NonNullable<HostSigns['power']>, host: Partial<HostSigns> = {}) => ({ host: { ssh: 'silent', power, ...host } }) as const;
+const withPower = (power: NonNullable<HostSigns['power']>, host: Partial<HostSigns> = {}) =>
+  ({ host: { ssh: 'silent', power, ...host } }) as const;
 const [old, young, away] = [{ heldSeconds: orderSeconds }, { heldSeconds: orderSeconds - 1 }, { problem: 'w-2 does not answer' }];
 
 test.for<readonly [string, Partial<FenceFacts>, string, RegExp]>([

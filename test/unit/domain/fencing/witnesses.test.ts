@@ -10,7 +10,10 @@ const running = (controlPlanes: number, workers: number): readonly Machine[] =>
   pendingMachines(controlPlanes, workers).map(({ name }) => machine(name, 'Running'));
 const choose = (machines: readonly Machine[]) =>
   new Map(
-    [...chooseWitnesses({ desired: { ...desired(), selfFencing: true }, machines })].map(([own, all]) => [own, all.map(({ name }) => name)]),
+    [...chooseWitnesses({ desired: { ...desired(), selfFencing: true }, machines })].map(([own, all]) => [
+      own,
+      all.map(({ name }) => name),
+    ]),
   );
 
 test('hosts have no witnesses unless the manifest says so, and none in a cluster of two', () => {
