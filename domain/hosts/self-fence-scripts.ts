@@ -63,10 +63,10 @@ touch promised $run/seen
 version='' known='' missed=0
 while :; do
   before=$version
-  missed=$((missed + 1))
   answer=$(api "$lease")
   version=$(echo "$answer" | field resourceVersion)
-  [ -z "$version" ] || echo "$version" >$run/seen
+  # A request that has failed may have taken as long as a round.
+  if [ -z "$version" ]; then missed=$((missed + 2)); else missed=$((missed + 1)); echo "$version" >$run/seen; fi
   if [ ! -s promised ] || { [ -n "$before" ] && [ "\${version:-$before}" != "$before" ]; }; then
     confirm
   elif [ $missed -ge 3 ] && is_supported; then
