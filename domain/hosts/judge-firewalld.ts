@@ -1,10 +1,12 @@
 import { usualPodNetwork, type Firewalld } from './firewalld.ts';
 import { warn, type HostFinding } from './host-finding.ts';
 import { clusterPorts } from './reach-between.ts';
+import { witnessPort } from '../fencing/witnesses.ts';
 
 /** The ports and protocols that hosts need, by what needs them. */
 const needed: Readonly<Record<string, readonly string[]>> = {
   'kubectl logs and exec': clusterPorts.node.map((port) => `${port}/tcp`),
+  'self-fencing': [`${witnessPort}/tcp`],
   'traffic between Pods': [`${clusterPorts.pods}/udp`],
   'a control plane': clusterPorts.controlPlane.map((port) => `${port}/tcp`),
   "an endpoint's keepalived": ['vrrp'],

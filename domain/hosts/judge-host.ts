@@ -321,7 +321,7 @@ function* judgeNetwork(facts: HostFacts, { nodeAddress: named, ordered }: Host):
     yield warn(
       'firewall',
       'its firewall drops incoming traffic by default',
-      'Allow traffic from the other hosts: TCP 10250 and UDP 8472, for control planes also TCP 6443, 2379 and 2380, and VRRP if they hold the endpoint. Allow all traffic from the Pod network too.',
+      'Allow traffic from the other hosts: TCP 10250 and 10271 and UDP 8472, for control planes also TCP 6443, 2379 and 2380, and VRRP if they hold the endpoint. Allow all traffic from the Pod network too.',
     );
   }
 }

@@ -33,7 +33,7 @@ export function fenceWaits({ fences = [], unguarded, identity }: ClusterState): 
       person: true,
       since,
       tellAt: since,
-      next: [`slipway ssh ${machines[0]} -- sudo journalctl --unit slipway-fence   (names the witnesses that do not answer)`],
+      next: [`slipway ssh ${machines[0]}   (there, the journal of the unit slipway-fence names the witnesses that do not answer)`],
     },
   ];
 }

@@ -23,7 +23,7 @@ export async function fenceMachine({ host, ...task }: FenceTask & { readonly hos
       return why;
     }
     if (action === 'cut power') {
-      cut = await step(`cut the power, because ${why}`).quick.cutPower(task);
+      cut = await step(`cut the power, because ${why}`).boot.cutPower(task);
       continue;
     }
     const folders = await step('note its folders').quick.findFolders(task);

@@ -30,6 +30,7 @@ spec:
   controlPlaneEndpoint:
     host: 192.0.2.10
     port: 6443
+  selfFencing: true
 ---
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
 kind: SSHMachineTemplate

@@ -38,7 +38,7 @@ test('VXLAN is dropped even from the addresses of Pods, and no rule accepts', ()
 
 test("the host's SSH port stays open, whatever it is", () => {
   const rules = renderRules({ ...settings, apiNetworks: [] }, { ...machine, host: { ...host, port: 2380 } });
-  expect(dropped(rules)).toEqual(['udp dport { 8472 }', 'tcp dport 2379', 'tcp dport 10250', 'tcp dport 6443']);
+  expect(dropped(rules)).toEqual(['udp dport { 8472 }', 'tcp dport 2379', 'tcp dport 10250', 'tcp dport 10271', 'tcp dport 6443']);
 });
 
 test('a host of the load balancer gets only the limit of the API', () => {

@@ -34,7 +34,7 @@ test.each<Partial<HostFacts>>([
   { architecture: 'aarch64' },
   { packageManager: 'dnf', missingTools: ['iptables', 'tar'] },
   { firewalld: { zone: 'trusted', open: 'all', trustsPods: true } },
-  { firewalld: { zone: 'public', open: ['2379-10250/tcp', '8472/udp', 'vrrp'], trustsPods: true } },
+  { firewalld: { zone: 'public', open: ['2379-10271/tcp', '8472/udp', 'vrrp'], trustsPods: true } },
 ])('a host with %j that just meets the minimum requirements has no findings', (facts) => {
   expect(judge(facts)).toEqual([]);
 });
@@ -104,7 +104,7 @@ describe('the preflight check of a host with one fault', () => {
       { selinux: 'enforcing' },
     ],
     [
-      "warning firewall: firewalld's zone dmz blocks traffic between Pods (8472/udp), a control plane (2379/tcp, 2380/tcp)",
+      "warning firewall: firewalld's zone dmz blocks self-fencing (10271/tcp), traffic between Pods (8472/udp), a control plane (2379/tcp, 2380/tcp)",
       { firewalld: { zone: 'dmz', open: ['6443-10250/tcp', 'vrrp'], trustsPods: true } },
     ],
     [
