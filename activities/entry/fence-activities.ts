@@ -11,7 +11,7 @@ import { existingMachines } from '../../domain/state/breakfix.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { FenceReport } from '../../domain/state/fence.ts';
 import { claimsOf } from '../../domain/state/machine-data.ts';
-import { joinedControlPlanes } from '../../domain/state/machine.ts';
+import { isStaying, joinedControlPlanes } from '../../domain/state/machine.ts';
 import { stateOf } from '../../stored/cluster-record.ts';
 import { HostPowerError } from '../hosts/errors.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
@@ -158,6 +158,12 @@ export function createFenceActivities(
         if (!(error instanceof HostPowerError)) throw error;
         return { cutFailure: error.message };
       }
+    },
+
+    /** Switches a host on again after `cutPower`, unless its Machine leaves. A remediation would do so only minutes later, if at all. */
+    async restorePower(request: FenceTask): Promise<void> {
+      const task = (await load(request))?.task;
+      if (task !== undefined && isStaying(task.machine)) await machines.restorePower?.(task, cancellationSignal());
     },
 
     /** Returns the hostPath folders of the Node's Pods, as claims. Nothing tells of them once the Pods are deleted. */

@@ -12,10 +12,10 @@ import { findHostOf, requireHostOf } from './host-of-machine.ts';
 import { hostTarget } from './host-target.ts';
 import type { HostDeps, Inventory } from './inventory.ts';
 import { runsSlipway } from './own-host.ts';
-import { canSetPower, readPower, setPower } from './power.ts';
+import { canSetPower, readPower, setPower, switchOnAgain } from './power.ts';
 import { answerTimeoutMs, createRunOnHost } from './run-on-host.ts';
 
-type Fencing = Required<Pick<Machines, 'lookAtHost' | 'cutPower' | 'giveOrder' | 'guardHost'>>;
+type Fencing = Required<Pick<Machines, 'lookAtHost' | 'cutPower' | 'restorePower' | 'giveOrder' | 'guardHost'>>;
 
 /** Finds out whether the hosts of Machines have stopped their Pods, and makes them do so. */
 export function createHostFencing({ inventory, runner }: HostDeps): Fencing {
@@ -42,6 +42,9 @@ export function createHostFencing({ inventory, runner }: HostDeps): Fencing {
     },
     async cutPower({ cluster, machine }, signal) {
       await setPower(inventory, (await requireHostOf(inventory, cluster, machine.name)).host, 'off', signal);
+    },
+    async restorePower({ cluster, machine }, signal) {
+      await switchOnAgain(inventory, (await requireHostOf(inventory, cluster, machine.name)).host, signal);
     },
     async giveOrder({ cluster, machine, witness, lease }, signal) {
       const host = (await findHostOf(inventory, cluster, witness))?.host;

@@ -37,6 +37,7 @@ export function byProvider<Name extends string>(
       delete: on(({ machines }, ...args) => machines.delete(...args)),
       lookAtHost: on(async ({ machines }, ...args) => machines.lookAtHost?.(...args) ?? { ssh: 'unknown' }),
       cutPower: on(async ({ machines }, ...args) => machines.cutPower?.(...args)),
+      restorePower: on(async ({ machines }, ...args) => machines.restorePower?.(...args)),
       giveOrder: on(async ({ machines }, ...args) => machines.giveOrder?.(...args) ?? { problem: 'its provider has no witnesses' }),
       guardHost: on(async ({ machines }, ...args) => machines.guardHost?.(...args)),
       setHostAside: on(async ({ machines }, ...args) => machines.setHostAside?.(...args)),

@@ -129,10 +129,12 @@ export interface Machines {
     request: ClusterScope & MachineReference & { readonly madeAgain?: true; readonly isDiscarded?: true; readonly needsProof?: true },
     signal: AbortSignal,
   ): Promise<'mayRun' | void>;
-  /** Undefined, like the next three, for providers that need no fencing. With `onlyPower`, takes the host for silent without asking it. */
+  /** Undefined, like the next four, for providers that need no fencing. With `onlyPower`, takes the host for silent without asking it. */
   readonly lookAtHost?: (request: MachineTask & { readonly onlyPower?: true }, signal: AbortSignal) => Promise<HostSigns>;
   /** Cuts a host's power without a shutdown. Only `lookAtHost` proves the result. */
   readonly cutPower?: (request: MachineTask, signal: AbortSignal) => Promise<void>;
+  /** Switches a host on if it is known to be off, and does not wait for it. */
+  readonly restorePower?: (request: MachineTask, signal: AbortSignal) => Promise<void>;
   /** Makes a witness tell a silent Machine to stop its Pods. The order counts from the first call for this version of the Lease. */
   readonly giveOrder?: (
     request: MachineTask & { readonly witness: string; readonly lease: NodeLease },

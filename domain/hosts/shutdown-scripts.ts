@@ -1,6 +1,7 @@
 import { CORDONED_ANNOTATION, FOR_SHUTDOWN } from '../node/cordon.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { guardFolder, podsWhere } from './guard-library.ts';
+import { podNetworkUnit } from '../kubeadm/scripts.ts';
 
 /**
  * A host ends its Pods before it shuts down. The kubelet's own shutdownGracePeriod would need logind, a restart of each running kubelet,
@@ -49,9 +50,10 @@ export const shutdownScripts = { shutdown, uncordon };
 
 export const shutdownUnits = {
   // What starts after multi-user.target stops before all of its services, such as the kubelet, the endpoint and storage daemons.
+  // containerd cannot end a Pod without its network's configuration.
   'slipway-shutdown.service': `[Unit]
 Description=Ends the Pods before a shutdown
-After=multi-user.target network-online.target remote-fs.target kubelet.service containerd.service
+After=multi-user.target network-online.target remote-fs.target kubelet.service containerd.service ${podNetworkUnit}
 [Service]
 Type=oneshot
 RemainAfterExit=yes

@@ -1,4 +1,4 @@
-import { workflowInfo } from '@temporalio/workflow';
+import { isCancellation, workflowInfo } from '@temporalio/workflow';
 import type { FenceTask } from '../../activities/entry/fence-activities.ts';
 import { onHost } from '../contracts/host-activities.ts';
 import { summaryLine } from '../details/markdown.ts';
@@ -14,12 +14,15 @@ export async function fenceMachine({ host, ...task }: FenceTask & { readonly hos
   const step = (what: string) => onHost(host, { summary: summaryLine(`${machine}: ${what}`) });
   const about = { uid: cluster.uid, machine };
   let cut: { readonly cutFailure?: string } | undefined;
+  // If the host does not come on, its remediation reports that.
+  const undoCut = async (): Promise<void> => cut && step('switch it on again').boot.restorePower(task).catch(unlessCancelled);
   while (!workflowInfo().continueAsNewSuggested) {
     const { action, reasons } = await step('wait for proof').draining.awaitProof({ ...task, ...cut });
     const why = reasons.join('; ');
     if (action === 'none') {
       const wasFenced = await step(why).quick.returnToService(task);
       await step('report').quick.reportFence({ cluster, report: { ...about, event: 'ended', wasFenced } });
+      await undoCut();
       return why;
     }
     if (action === 'cut power') {
@@ -31,8 +34,12 @@ export async function fenceMachine({ host, ...task }: FenceTask & { readonly hos
     if (proof === undefined) continue;
     const whole = cut !== undefined && cut.cutFailure === undefined ? `Slipway has cut its power, and ${proof}` : proof;
     await step('report').quick.reportFence({ cluster, report: { ...about, event: 'fenced', proof: whole, folders } });
-    await step('wait for its volumes').wait.awaitRelease(task);
+    await Promise.all([undoCut(), step('wait for its volumes').wait.awaitRelease(task)]);
     return whole;
   }
   return 'its history is full, so the worker starts it again';
+}
+
+function unlessCancelled(error: unknown): void {
+  if (isCancellation(error)) throw error;
 }

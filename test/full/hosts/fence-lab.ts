@@ -11,12 +11,14 @@ table ip cut-off {
   chain in { type filter hook prerouting priority -500; iifname "eth0" ${address && `ip saddr ${address}`} drop; }
   chain out { type filter hook postrouting priority 500; oifname "eth0" ${address && `ip daddr ${address}`} drop; }
 }
+${address === '' ? 'table arp cut-off { chain out { type filter hook output priority 0; oifname "eth0" drop; }; }' : ''}
 END`;
 
 /** Makes a host lose its network, or only its way to one address. */
 export const cutOff = (container: string, address = ''): Promise<string> => readInside(container, dropRules(address));
 
-export const reconnect = (container: string): Promise<unknown> => execInside(container, 'nft delete table ip cut-off');
+export const reconnect = (container: string): Promise<unknown> =>
+  execInside(container, 'nft delete table ip cut-off; nft delete table arp cut-off');
 
 /** Starts three hosts that share a folder, and can be given power commands. `root` gets all files. */
 export async function startFenceLab(root: string, label: string) {

@@ -83,6 +83,15 @@ beforeAll(async () => {
 }, slowly.timeout);
 
 afterEach(async () => {
+  await onEach((container) =>
+    docker
+      .getContainer(container)
+      .unpause()
+      .catch(() => undefined),
+  );
+  await onEach(lab.plugIn);
+  await onEach(reconnect);
+  await installed().up();
   await untilWhole();
   await untilTrue('the writer to write', isWriting, patiently);
   expect(await writer.findOverlaps()).toEqual([]);
@@ -156,7 +165,6 @@ describe('without power commands', () => {
     await untilTrue('the orders', async () => /to stop these Pods/.test(await slipway('describe', 'cluster', cluster)), patiently);
     await killWorker();
     await expectMoved(host, since, /fence: 2 of 2 witnesses/);
-    await lab.plugIn(host.container);
   });
 
   test('the Pod of a paused host waits for a person, who vouches', slowly, async () => {
@@ -169,7 +177,6 @@ describe('without power commands', () => {
     await lab.pullPlug(host.container);
     await slipway('fence', host.node, '--host-is-off');
     await expectMoved(host, Date.now(), /has vouched that its host is off/);
-    await lab.plugIn(host.container);
   });
 
   test('after a power cut to all hosts, the cluster comes back with no command', slowly, async () => {
@@ -191,7 +198,6 @@ describe('with power commands', () => {
     const since = Date.now();
     await lab.pullPlug(host.container);
     await expectMoved(host, since, /fence: its host is off/);
-    await lab.plugIn(host.container);
   });
 
   test('Slipway cuts the power of a paused host, moves its Pod, and switches it on again', slowly, async () => {
@@ -199,6 +205,7 @@ describe('with power commands', () => {
     const since = Date.now();
     await docker.getContainer(host.container).pause();
     await expectMoved(host, since, /fence: Slipway has cut its power, and its host is off/);
+    await untilTrue('the host to be on', async () => (await docker.getContainer(host.container).inspect()).State.Running);
   });
 
   test('a worker that is killed as it cuts the power asks again', slowly, async () => {
