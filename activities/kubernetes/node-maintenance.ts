@@ -236,7 +236,8 @@ function readLease({ metadata, spec }: V1Lease, readAt: string): NodeLease {
   const witnesses = metadata?.annotations?.[WITNESSES_ANNOTATION]?.match(/[a-z0-9.-]{1,253}/g)?.slice(0, 4);
   return {
     node: metadata?.name ?? '',
-    renewedAt: String(spec?.renewTime?.getTime()),
+    // The client's types call it a Date, but it arrives as text.
+    renewedAt: String(spec?.renewTime),
     version: metadata?.resourceVersion ?? '',
     readAt,
     ...defined({ witnesses }),

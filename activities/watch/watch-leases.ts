@@ -53,6 +53,7 @@ type Watched = {
   metAt: number;
   readonly machines: Map<string, Memory>;
   readonly busy: Set<object>;
+  readonly failing: Set<object>;
 };
 
 const witnessesOf = once(chooseWitnesses);
@@ -82,11 +83,7 @@ export function createLeaseWatch({ provider, maintenance, workload, host, now, s
   const lookAtLeases = async (watched: Watched, signal: AbortSignal): Promise<void> => {
     const { state, scope } = watched;
     const access = apiAccess(scope);
-    // The health watch reports an API that does not answer.
-    const listed = await withinTime(signal, everyMs - 500, (limited) => maintenance.listLeases(access, undefined, limited)).catch(
-      () => undefined,
-    );
-    if (listed === undefined) return;
+    const listed = await withinTime(signal, everyMs - 500, (limited) => maintenance.listLeases(access, undefined, limited));
     const leases = new Map(listed.map((lease) => [lease.node, lease]));
     const due = existingMachines(state).flatMap(({ name }) => {
       const [memory, lease] = [memoryOf(watched, name), leases.get(name)];
@@ -140,7 +137,10 @@ export function createLeaseWatch({ provider, maintenance, workload, host, now, s
       if (!isWatched || allocation === undefined || !isInitialized(state)) return void clusters.delete(cluster.uid);
       if (!abilitiesOf(state.desired.controlPlane.infrastructure).needsFencing || ![host, anyHost].includes(servingHost(state))) return;
       const latest = { state, scope: { cluster, allocation }, metAt: now() };
-      const watched = Object.assign(clusters.getOrInsert(cluster.uid, { ...latest, machines: new Map(), busy: new Set() }), latest);
+      const watched = Object.assign(
+        clusters.getOrInsert(cluster.uid, { ...latest, machines: new Map(), busy: new Set(), failing: new Set() }),
+        latest,
+      );
       const existing = new Set(existingMachines(state).map(({ name }) => name));
       for (const name of watched.machines.keys()) if (!existing.has(name)) watched.machines.delete(name);
     },
@@ -159,7 +159,12 @@ export function createLeaseWatch({ provider, maintenance, workload, host, now, s
           for (const work of [lookAtLeases, guardHosts].filter((each) => !watched.busy.has(each))) {
             watched.busy.add(work);
             const ended: Promise<void> = work(watched, signal)
-              .catch(report('the Leases of a cluster could not be watched', watched, signal))
+              .then(() => void watched.failing.delete(work))
+              .catch((error: unknown) => {
+                // An API that is away fails every look, so only the first is logged.
+                if (!watched.failing.has(work)) report('the Leases of a cluster could not be watched', watched, signal)(error);
+                watched.failing.add(work);
+              })
               .finally(() => [watched.busy.delete(work), running.delete(ended)]);
             running.add(ended);
           }

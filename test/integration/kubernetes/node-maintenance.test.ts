@@ -105,3 +105,12 @@ test('the wait for a Node that is out of service counts from its taint, so that 
   node.taints = [{ ...node.taints[0], timeAdded: '2020-01-01T00:00:00Z' }];
   expect(await maintenance.taintOutOfService(access, 'a', signal)).toBe(Date.UTC(2020, 0, 1));
 });
+
+test("lists the Nodes' Leases with the microseconds of their renewal, and the witnesses that a host names", async () => {
+  const renewTime = '2027-01-01T00:00:00.000001Z';
+  const items = [{ metadata: { name: 'a', resourceVersion: '7', annotations: { 'slipway.dev/witnesses': 'b c' } }, spec: { renewTime } }];
+  const { access, maintenance } = await serve(async () => [200, { metadata: { resourceVersion: '9' }, items }]);
+  expect(await maintenance.listLeases(access, undefined, signal)).toEqual([
+    { node: 'a', renewedAt: renewTime, version: '7', readAt: '9', witnesses: ['b', 'c'] },
+  ]);
+});
