@@ -21,7 +21,20 @@ const activityFolders = [
   ['docker', 'hosts', 'simulator', 'providers'],
   ['backup', 'helm', 'watch', 'alerts'],
   ['services'],
-  ['egress', 'provider-hosts', 'keys', 'autoscaler', 'mirror', 'support', 'fleet', 'backup-server', 'recovery', 'adopt', 'continuation'],
+  [
+    'fencing',
+    'egress',
+    'provider-hosts',
+    'keys',
+    'autoscaler',
+    'mirror',
+    'support',
+    'fleet',
+    'backup-server',
+    'recovery',
+    'adopt',
+    'continuation',
+  ],
   ['entry'],
 ].flat();
 

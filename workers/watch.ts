@@ -8,7 +8,7 @@ import { clusterWorkflowId, fenceSignal, healthSignal } from '../workflows/contr
 import { clusterHealthyKey, clusterNameKey, clusterPhaseKey } from '../workflows/contracts/search-attributes.ts';
 import type { Services } from '../activities/services/services.ts';
 import { ifFound } from '../activities/temporal/lookups.ts';
-import { createLeaseWatch } from '../activities/watch/watch-leases.ts';
+import { createLeaseWatch } from '../activities/fencing/watch-leases.ts';
 import type { FenceReport } from '../domain/state/fence.ts';
 
 type Watched = Omit<Parameters<typeof createControlPlaneWatch>[0], 'listClusters' | 'tell' | 'warn'>;

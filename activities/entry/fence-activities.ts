@@ -19,13 +19,12 @@ import { deleteAtOnce, markDeleted, releaseNode } from '../kubernetes/lost-pods.
 import { shareReads } from '../kubernetes/read-data.ts';
 import { onHostQueue } from '../runtime/placement.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
-import type { ClusterScope, MachineTask } from '../seams/cluster-scope.ts';
+import type { FenceTask, MachineTask } from '../seams/cluster-scope.ts';
 import type { Services } from '../services/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { createObserver } from '../watch/observer.ts';
 
-/** `renewedAt` is the last `renewTime` of the Machine's Lease. Undefined: the worker has seen it renewed, and only cleans up. */
-export type FenceTask = ClusterScope & { readonly machine: string; readonly renewedAt?: string };
+export type { FenceTask };
 
 /** Milliseconds between two looks: short while a proof can still arrive by itself. */
 const pauseMs = { first: 2_000, later: 10_000 } as const;

@@ -20,7 +20,7 @@ import type { ClusterRecords } from '../store/cluster-records.ts';
 import { clusterOn, forgetHosts } from '../adopt/behind-fence.ts';
 import { onHostQueue } from '../runtime/placement.ts';
 import { clusterKeyPath } from '../../domain/kubeadm/paths.ts';
-import { removeGuardScript } from '../../domain/hosts/guard-scripts.ts';
+import { removeGuardScript } from '../../domain/hosts/guard-files.ts';
 
 type Deps = HostDeps & {
   readonly records: Pick<ClusterRecords, 'load'>;

@@ -1,8 +1,8 @@
 import { defined } from '../../api/defined.ts';
 import type { HostSigns } from '../../domain/fencing/decide-fence.ts';
-import { guardHostScript } from '../../domain/hosts/guard-scripts.ts';
+import { guardHostScript } from '../../domain/guard/guard-scripts.ts';
 import type { Host } from '../../domain/hosts/host.ts';
-import { heldPath, orderScript, readWitnessAnswer } from '../../domain/hosts/self-fence-scripts.ts';
+import { heldPath, orderScript, readWitnessAnswer } from '../../domain/guard/self-fence-scripts.ts';
 import type { MachineTask } from '../seams/cluster-scope.ts';
 import type { Machines } from '../seams/machines.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';

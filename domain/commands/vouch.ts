@@ -1,4 +1,4 @@
-import { withFence } from '../fencing/record-fence.ts';
+import { withFence } from './record-fence.ts';
 import { existingMachines } from '../state/breakfix.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { accept, recordRolloutControl, refuse, type Caller, type Decision } from './command.ts';

@@ -7,8 +7,6 @@ import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
  * Slipway gives the order to more than half. The two groups overlap, so the host stops in time, whatever it can reach (ADR 60).
  */
 
-export const witnessPort = 10_271;
-
 /** The host's own limits, in seconds. */
 export const selfFenceSeconds = {
   /** From the host's last confirmation until it begins to stop its Pods. */

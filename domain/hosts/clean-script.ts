@@ -11,7 +11,7 @@ import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from
 import { dropAddress } from '../kubeadm/virtual-address.ts';
 import { removeFirewallScript } from './firewall-scripts.ts';
 import { keptRuntime } from './runtime-scripts.ts';
-import { removeGuardScript } from './guard-scripts.ts';
+import { removeGuardScript } from './guard-files.ts';
 
 /** Pattern for the Kubernetes processes that must be gone from a cleaned host. The kernel stores only 15 characters of a name. */
 const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');

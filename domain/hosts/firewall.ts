@@ -3,7 +3,7 @@ import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { type Firewall, hasFirewall } from '../../api/safeguards.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import type { HostEntry } from './host.ts';
-import { witnessPort } from '../fencing/witnesses.ts';
+import { witnessPort } from './guard-files.ts';
 
 /** The safeguard `firewall`: an nftables table that only drops, so that it stands beside any other firewall. */
 

@@ -1,7 +1,7 @@
 import { usualPodNetwork, type Firewalld } from './firewalld.ts';
 import { warn, type HostFinding } from './host-finding.ts';
 import { clusterPorts } from './reach-between.ts';
-import { witnessPort } from '../fencing/witnesses.ts';
+import { witnessPort } from './guard-files.ts';
 
 /** The ports and protocols that hosts need, by what needs them. */
 const needed: Readonly<Record<string, readonly string[]>> = {

@@ -1,4 +1,4 @@
-import { witnessPort } from '../fencing/witnesses.ts';
+import { witnessPort } from '../hosts/guard-files.ts';
 import type { ExplainedWait } from '../holds/explained-wait.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 

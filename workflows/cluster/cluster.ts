@@ -54,7 +54,7 @@ import { SkipSignaller } from './start-steps.ts';
 import { reconcile } from './reconcile.ts';
 import { Failures } from './failures.ts';
 import { sendNewNotices } from './tell-people.ts';
-import { recordFence } from '../../domain/fencing/record-fence.ts';
+import { recordFence } from '../../domain/commands/record-fence.ts';
 
 /**
  * Manages one cluster from its creation to its deletion, and is the only writer of its control plane. It accepts

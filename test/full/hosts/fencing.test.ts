@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { probeImage } from '../../../api/versions.mjs';
 import { selfFenceSeconds } from '../../../domain/fencing/witnesses.ts';
-import { heldPath } from '../../../domain/hosts/self-fence-scripts.ts';
+import { heldPath } from '../../../domain/guard/self-fence-scripts.ts';
 import { docker, execInside, readInside } from '../../e2e/harness/docker.ts';
 import { getNodes, isReady, kubectlFor, type Kubectl } from '../../e2e/harness/kubectl.ts';
 import { killProcess, requireProcess } from '../../e2e/harness/local-processes.ts';

@@ -1,7 +1,8 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { heldPath, watchdogPath } from '../../../domain/hosts/self-fence-scripts.ts';
+import { heldPath } from '../../../domain/guard/self-fence-scripts.ts';
+import { watchdogPath } from '../../../domain/hosts/guard-files.ts';
 import { execInside, readInside } from '../../e2e/harness/docker.ts';
 import { kubectlFor, type Kubectl } from '../../e2e/harness/kubectl.ts';
 import { note } from '../../e2e/harness/note.ts';

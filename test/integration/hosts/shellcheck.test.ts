@@ -55,10 +55,11 @@ import {
 import { beginStagingScript, receiveRuntimeScript, switchRuntimeScript } from '../../../domain/hosts/runtime-scripts.ts';
 import { installLoginScript, removeLoginScript } from '../../../domain/hosts/own-login.ts';
 import { lookForVolumeFilesScript, wipeVolumeFilesScript } from '../../../domain/hosts/volume-files.ts';
-import { guardFolder, guardLibrary } from '../../../domain/hosts/guard-library.ts';
-import { guardHostScript } from '../../../domain/hosts/guard-scripts.ts';
-import { orderScript, selfFenceScripts } from '../../../domain/hosts/self-fence-scripts.ts';
-import { shutdownScripts } from '../../../domain/hosts/shutdown-scripts.ts';
+import { guardFolder } from '../../../domain/hosts/guard-files.ts';
+import { guardLibrary } from '../../../domain/guard/guard-library.ts';
+import { guardHostScript } from '../../../domain/guard/guard-scripts.ts';
+import { orderScript, selfFenceScripts } from '../../../domain/guard/self-fence-scripts.ts';
+import { shutdownScripts } from '../../../domain/guard/shutdown-scripts.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];

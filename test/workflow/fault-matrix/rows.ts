@@ -129,6 +129,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
 
   awaitProof: fencing,
   cutPower: fencing,
+  restorePower: fencing,
   findFolders: fencing,
   freePods: fencing,
   reportFence: fencing,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { vouch } from '../../../../domain/commands/vouch.ts';
-import { recordFence } from '../../../../domain/fencing/record-fence.ts';
+import { recordFence } from '../../../../domain/commands/record-fence.ts';
 import { journalOf } from '../../../../domain/journal/journal.ts';
 import { currentNotices } from '../../../../domain/notices/decide-notices.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';

@@ -1,18 +1,14 @@
 import type { Witness } from '../fencing/witnesses.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
-import { guardFolder, guardLibrary, guardRunFolder } from './guard-library.ts';
-import { hostFolder } from './machine-scripts.ts';
-import { selfFenceScripts, selfFenceUnits, watchdogPath } from './self-fence-scripts.ts';
+import { endSelfFencing, guardFolder, type GuardUnit, guardUnits, unitFolder } from '../hosts/guard-files.ts';
+import { guardLibrary } from './guard-library.ts';
+import { hostFolder } from '../hosts/machine-scripts.ts';
+import { selfFenceScripts, selfFenceUnits } from './self-fence-scripts.ts';
 import { shutdownScripts, shutdownUnits } from './shutdown-scripts.ts';
-import { writeLines } from './system/linux.ts';
+import { writeLines } from '../hosts/system/linux.ts';
 
-const unitFolder = '/etc/systemd/system';
-const [fence, stopPods, witness] = ['slipway-fence.service', 'slipway-stop-pods.service', 'slipway-witness.socket'];
-
-/** Ends self-fencing in the order in which no Pod is stopped for it. */
-const endSelfFencing = `systemctl disable --quiet --now ${fence} ${stopPods} ${witness}
-rm -f ${watchdogPath}`;
+const { shutdown, uncordon, fence, stopPods, witness } = guardUnits;
 
 /**
  * Installs the scripts and units with which a host ends its Pods. Restarts nothing if it has them already.
@@ -23,11 +19,11 @@ export function guardHostScript(node: string, witnesses: readonly Witness[] | un
     Object.entries(files).map(([name, text]) => writeLines(`${folder}/${name}`, [text]));
   const install = [
     ...write(guardFolder, { library: guardLibrary(node), ...shutdownScripts, ...selfFenceScripts }),
-    ...write(unitFolder, { ...shutdownUnits, ...selfFenceUnits(node) }),
-    `systemctl enable --quiet ${Object.keys(shutdownUnits).join(' ')}`,
+    ...write(unitFolder, { ...shutdownUnits, ...selfFenceUnits(node) } satisfies Record<GuardUnit, string>),
+    `systemctl enable --quiet ${shutdown} ${uncordon}`,
     witnesses === undefined ? endSelfFencing : `systemctl enable --quiet ${fence} ${stopPods} ${witness}`,
     'systemctl daemon-reload',
-    'systemctl start --no-block slipway-shutdown.service',
+    `systemctl start --no-block ${shutdown}`,
     ...(witnesses === undefined ? [] : [`systemctl start ${witness}`, `systemctl restart ${fence}`]),
   ].join('\n');
   const [installed, wanted] = [canonicalHash(install), (witnesses ?? []).map(({ name, address }) => `${name}@${address}`).join(' ')];
@@ -48,13 +44,3 @@ ${install}
 sync --file-system . ${unitFolder}
 echo ${installed} >installed`;
 }
-
-export const removeGuardScript = `if [ -d ${guardFolder} ]; then
-rm -f ${guardFolder}/promised ${guardFolder}/witnesses
-${endSelfFencing} || true
-systemctl disable --quiet --now ${Object.keys(shutdownUnits).join(' ')} || true
-rm -rf ${guardFolder} ${guardRunFolder} ${Object.keys({ ...shutdownUnits, ...selfFenceUnits('') })
-  .map((name) => `${unitFolder}/${name}`)
-  .join(' ')}
-systemctl daemon-reload
-fi`;

@@ -1,7 +1,8 @@
 import { type NodeLease, WITNESSES_ANNOTATION } from '../fencing/node-lease.ts';
-import { selfFenceSeconds, type Witness, type WitnessAnswer, witnessPort } from '../fencing/witnesses.ts';
+import { selfFenceSeconds, type Witness, type WitnessAnswer } from '../fencing/witnesses.ts';
 import { quote } from '../kubeadm/quote.ts';
-import { guardFolder, guardRunFolder, repeatablePods } from './guard-library.ts';
+import { guardFolder, guardRunFolder, watchdogPath, witnessPort } from '../hosts/guard-files.ts';
+import { repeatablePods } from './guard-library.ts';
 
 /**
  * How a host fences itself (ADR 60). Each link watches the one before it: the loop confirms that the Pods may run, systemd stops them
@@ -12,7 +13,6 @@ import { guardFolder, guardRunFolder, repeatablePods } from './guard-library.ts'
 
 /** Exists from the moment when the host has stopped its Pods until it starts the kubelet again. */
 export const heldPath = `${guardRunFolder}/held`;
-export const watchdogPath = '/run/systemd/system.conf.d/90-slipway-watchdog.conf';
 
 const prelude = `. ${guardFolder}/library
 lease=/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/$node

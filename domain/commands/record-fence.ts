@@ -1,5 +1,5 @@
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
-import { recordRolloutControl } from '../commands/command.ts';
+import { recordRolloutControl } from './command.ts';
 import { existingMachines } from '../state/breakfix.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Fence, FenceReport } from '../state/fence.ts';

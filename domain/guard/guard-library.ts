@@ -1,11 +1,7 @@
 import { impatientControllers } from '../fencing/single-pods.ts';
 import { quote } from '../kubeadm/quote.ts';
-import { extendPath } from './system/read-only-usr.ts';
-
-/** Holds the scripts with which a host ends its Pods: before a shutdown, and when it is cut off. They use only the kubelet's credential. */
-export const guardFolder = '/etc/slipway-guard';
-/** Holds what those scripts must forget at a boot. */
-export const guardRunFolder = '/run/slipway-guard';
+import { extendPath } from '../hosts/system/read-only-usr.ts';
+import { guardFolder, guardRunFolder } from '../hosts/guard-files.ts';
 
 /**
  * Returns a Go template that prints "UID NAMESPACE NAME" for the unfinished Pods that meet a condition on `$kind`, their controller's, and

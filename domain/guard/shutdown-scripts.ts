@@ -1,6 +1,7 @@
 import { CORDONED_ANNOTATION, FOR_SHUTDOWN } from '../node/cordon.ts';
 import { quote } from '../kubeadm/quote.ts';
-import { guardFolder, podsWhere } from './guard-library.ts';
+import { guardFolder } from '../hosts/guard-files.ts';
+import { podsWhere } from './guard-library.ts';
 import { podNetworkUnit } from '../kubeadm/scripts.ts';
 
 /**

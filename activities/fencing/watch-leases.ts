@@ -12,11 +12,10 @@ import { hasJoined } from '../../domain/state/machine.ts';
 import { once } from '../../domain/state/once.ts';
 import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
 import { type ClusterRecord, stateOf } from '../../stored/cluster-record.ts';
-import type { FenceTask } from '../entry/fence-activities.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
 import { withinTime } from '../runtime/within-time.ts';
-import type { ClusterScope } from '../seams/cluster-scope.ts';
+import type { ClusterScope, FenceTask } from '../seams/cluster-scope.ts';
 import type { Services } from '../services/services.ts';
 import { SshError } from '../ssh/errors.ts';
 
