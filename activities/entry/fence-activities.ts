@@ -32,6 +32,8 @@ const firstLooksMs = 3 * 60_000;
 /** Milliseconds after which a cut that has failed is tried again. */
 const cutAgainMs = 2 * 60_000;
 
+const keyOf = (lease: NodeLease): string => `${lease.node} ${lease.renewedAt}`;
+
 /** Activities that get proof that a silent Machine's host has stopped its Pods, and only then let them start elsewhere (ADR 60). */
 export function createFenceActivities(
   { provider: { machines }, maintenance, workload, members, records, now }: Services,
@@ -57,6 +59,8 @@ export function createFenceActivities(
 
   const readLease = async (task: MachineTask, signal: AbortSignal): Promise<NodeLease | undefined> =>
     (await maintenance.listLeases(apiAccess(task), task.machine.name, signal))[0];
+
+  const listLeases = (task: MachineTask) => maintenance.listLeases(apiAccess(task), undefined, cancellationSignal());
 
   const giveOrders = async (state: ClusterState, task: MachineTask, lease: NodeLease): Promise<FenceFacts['witnesses']> => {
     const whyNot = lease.witnesses === undefined ? 'its host does not fence itself' : whyHandsOff(state, task.machine);
@@ -114,8 +118,6 @@ export function createFenceActivities(
       let silence: { readonly since: number; readonly leases: ReadonlySet<string> } | undefined;
       let told: string | undefined;
 
-      const listLeases = (task: MachineTask) => maintenance.listLeases(apiAccess(task), undefined, cancellationSignal());
-      const keyOf = (lease: NodeLease): string => `${lease.node} ${lease.renewedAt}`;
       const cut: Look['cut'] = async (state, task, { ssh, power }) => {
         if (cutFailure !== undefined && now() - startedAt < cutAgainMs) return { whyNot: cutFailure };
         if (ssh !== 'silent') silence = undefined;

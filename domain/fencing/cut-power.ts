@@ -32,8 +32,9 @@ export function whyHandsOff(state: ClusterState, machine: Machine): string | und
 export function decideCut(state: ClusterState, machine: Machine, { silentMs, silent, isRebooting }: Seen, now: number): FenceFacts['cut'] {
   if (!state.machines.includes(machine)) return { whyNot: 'it is in breakfix, where a person may want to see it as it is' };
   const rule = rulesOf(state.desired, ownerOf(machine)).get(signal);
-  if (isStaying(machine) && rule?.action !== 'restart' && rule?.action !== 'reprovision')
+  if (isStaying(machine) && rule?.action !== 'restart' && rule?.action !== 'reprovision') {
     return { whyNot: `no rule restarts it at ${signal}` };
+  }
   const bootMs = isRebooting ? (abilitiesOf(machine.infrastructure).bootMs ?? 0) : 0;
   const inMs = Math.max(cutAfterMs, bootMs, (rule?.afterSeconds ?? 0) * 1000) - silentMs;
   const handsOff = whyHandsOff(state, machine);

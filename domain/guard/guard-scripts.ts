@@ -10,13 +10,14 @@ import { writeLines } from '../hosts/system/linux.ts';
 
 const { shutdown, uncordon, fence, stopPods, witness } = guardUnits;
 
+const write = (folder: string, files: Readonly<Record<string, string>>): readonly string[] =>
+  Object.entries(files).map(([name, text]) => writeLines(`${folder}/${name}`, [text]));
+
 /**
  * Installs the scripts and units with which a host ends its Pods. Restarts nothing if it has them already.
  * @param witnesses undefined if the cluster's hosts do not fence themselves
  */
 export function guardHostScript(node: string, witnesses: readonly Witness[] | undefined): string {
-  const write = (folder: string, files: Readonly<Record<string, string>>): readonly string[] =>
-    Object.entries(files).map(([name, text]) => writeLines(`${folder}/${name}`, [text]));
   const install = [
     ...write(guardFolder, { library: guardLibrary(node), ...shutdownScripts, ...selfFenceScripts }),
     ...write(unitFolder, { ...shutdownUnits, ...selfFenceUnits(node) } satisfies Record<GuardUnit, string>),

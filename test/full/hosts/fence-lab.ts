@@ -43,11 +43,11 @@ export async function startFenceLab(root: string, label: string) {
     folder,
     importPower: ['host', 'import', '-f', poolFile, '--key-file', join(root, 'owner-key'), '--trust-on-first-use'],
     /** Cuts a host's power. No command switches it on until `plugIn`. */
-    async pullPlug(container: string): Promise<void> {
+    pullPlug: async (container: string): Promise<void> => {
       await writeFile(unplugged, '');
       await docker.getContainer(container).kill();
     },
-    async plugIn(container: string): Promise<void> {
+    plugIn: async (container: string): Promise<void> => {
       await rm(unplugged, { force: true });
       if (!(await docker.getContainer(container).inspect()).State.Running) await docker.getContainer(container).start();
     },

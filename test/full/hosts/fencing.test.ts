@@ -1,3 +1,4 @@
+import { deepEqual } from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { probeImage } from '../../../api/versions.mjs';
@@ -31,6 +32,7 @@ const slipway = (...args: readonly string[]): Promise<string> => installed().suc
 const onEach = (work: (container: string) => Promise<unknown>) => Promise.all(nodes.map(({ container }) => work(container)));
 const hasStopped = async ({ container }: NodeHost): Promise<boolean> => (await execInside(container, `[ -e ${heldPath} ]`)).code === 0;
 const isWriting = async (): Promise<boolean> => Date.now() - ((await writer.turns()).at(-1)?.to ?? 0) < 3000;
+const isWhole = async (): Promise<boolean> => (await getNodes(kubectl)).every((node) => isReady(node) && node.spec.taints.length === 0);
 const readHistory = async ({ node }: NodeHost): Promise<string> =>
   (await slipway('history', 'cluster', cluster))
     .split('\n')
@@ -45,9 +47,11 @@ async function startWriter({ holdsEndpoint }: { readonly holdsEndpoint: boolean 
   return host;
 }
 
-async function expectMoved(host: NodeHost, since: number, proof: RegExp): Promise<void> {
+/** Waits until the writer has moved, and returns the lines of the history that name its old Node. */
+async function untilMoved(host: NodeHost, since: number): Promise<string> {
   note(`the Pod writes again after ${((await writer.movedAt(400_000)) - since) / 1000} s`);
-  await expect.poll(() => readHistory(host), { timeout: 60_000, interval: 2000 }).toMatch(proof);
+  await untilTrue('the fence to be in the history', async () => (await readHistory(host)).includes('fence: '), patiently);
+  return readHistory(host);
 }
 
 async function killWorker(): Promise<void> {
@@ -56,7 +60,6 @@ async function killWorker(): Promise<void> {
 }
 
 async function untilWhole(): Promise<void> {
-  const isWhole = async (): Promise<boolean> => (await getNodes(kubectl)).every((node) => isReady(node) && node.spec.taints.length === 0);
   const armed = '{.items[*].metadata.annotations.slipway\\.dev/witnesses}';
   await untilTrue('all Nodes to be Ready, without a taint', isWhole, patiently);
   await untilTrue(
@@ -94,8 +97,8 @@ afterEach(async () => {
   await installed().up();
   await untilWhole();
   await untilTrue('the writer to write', isWriting, patiently);
-  expect(await writer.findOverlaps()).toEqual([]);
-  expect((await getMachines(installed(), cluster)).map(({ name }) => name).toSorted()).toEqual(nodes.map(({ node }) => node).toSorted());
+  deepEqual(await writer.findOverlaps(), []);
+  deepEqual(new Set((await getMachines(installed(), cluster)).map(({ name }) => name)), new Set(nodes.map(({ node }) => node)));
   await writer.stop();
   note('whole again');
 }, slowly.timeout);
@@ -127,7 +130,7 @@ describe('without power commands', () => {
     });
     const since = Date.now();
     await cutOff(host.container);
-    await expectMoved(host, since, /fence: 2 of 2 witnesses/);
+    expect(await untilMoved(host, since)).toMatch(/fence: 2 of 2 witnesses/);
     expect([await hasStopped(host), await readServer()]).toEqual([true, server]);
     await reconnect(host.container);
     await expect.poll(() => readHistory(host), { timeout: 120_000, interval: 2000 }).toContain('return to service');
@@ -164,7 +167,7 @@ describe('without power commands', () => {
     await lab.pullPlug(host.container);
     await untilTrue('the orders', async () => /to stop these Pods/.test(await slipway('describe', 'cluster', cluster)), patiently);
     await killWorker();
-    await expectMoved(host, since, /fence: 2 of 2 witnesses/);
+    expect(await untilMoved(host, since)).toMatch(/fence: 2 of 2 witnesses/);
   });
 
   test('the Pod of a paused host waits for a person, who vouches', slowly, async () => {
@@ -176,7 +179,7 @@ describe('without power commands', () => {
     expect(await writer.turns()).toHaveLength(1);
     await lab.pullPlug(host.container);
     await slipway('fence', host.node, '--host-is-off');
-    await expectMoved(host, Date.now(), /has vouched that its host is off/);
+    expect(await untilMoved(host, Date.now())).toMatch(/has vouched that its host is off/);
   });
 
   test('after a power cut to all hosts, the cluster comes back with no command', slowly, async () => {
@@ -197,14 +200,14 @@ describe('with power commands', () => {
     const host = await startWriter({ holdsEndpoint: true });
     const since = Date.now();
     await lab.pullPlug(host.container);
-    await expectMoved(host, since, /fence: its host is off/);
+    expect(await untilMoved(host, since)).toMatch(/fence: its host is off/);
   });
 
   test('Slipway cuts the power of a paused host, moves its Pod, and switches it on again', slowly, async () => {
     const host = await startWriter({ holdsEndpoint: false });
     const since = Date.now();
     await docker.getContainer(host.container).pause();
-    await expectMoved(host, since, /fence: Slipway has cut its power, and its host is off/);
+    expect(await untilMoved(host, since)).toMatch(/fence: Slipway has cut its power, and its host is off/);
     await untilTrue('the host to be on', async () => (await docker.getContainer(host.container).inspect()).State.Running);
   });
 
@@ -217,6 +220,6 @@ describe('with power commands', () => {
       timeoutMs: 300_000,
     });
     await killWorker();
-    await expectMoved(host, since, /fence: .*its host is off/);
+    expect(await untilMoved(host, since)).toMatch(/fence: .*its host is off/);
   });
 });

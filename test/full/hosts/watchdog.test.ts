@@ -55,7 +55,7 @@ beforeAll(async () => {
   await slipway('apply', '-f', pathOf('lab.yaml'), '--yes');
   kubectl = await kubectlFor(installed(), cluster);
   const node = (await getMachines(installed(), cluster)).find((machine) => machine.address === address)?.name ?? '';
-  expect(node).toContain('-md-0-');
+  if (!node.includes('-md-0-')) throw new Error('the virtual machine has not become a worker');
   await vm.run('mkdir -p /var/db');
   await applyObjects(installed(), kubectl, [localVolume(node), ...database]);
   await untilDatabaseRuns();
@@ -92,6 +92,7 @@ test('a host that cannot unmount the volume reboots', async () => {
   await vm.run(`systemd-run --quiet --working-directory="$(${findVolume})" sleep 1000`);
   await cutOffFromCluster();
   await vm.untilDown();
+  expect(await readFile(pathOf('vm/console.log'), 'utf8')).toContain('reboot: Restarting system');
   await onContainers(reconnect);
   await vm.boot(100);
   await untilDatabaseRuns();

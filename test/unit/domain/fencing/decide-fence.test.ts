@@ -45,10 +45,10 @@ test.for<readonly [string, Partial<FenceFacts>, string, RegExp]>([
   expect([decision.action, decision.reasons.join('; ')]).toEqual([action, expect.stringMatching(reason)]);
 });
 
-test('no Pod is freed while a host that runs could still have half of its witnesses on its side', () => {
+test('no Pod is freed while a host that runs could still have half of its witnesses on its side', async () => {
   const answer = fc.constantFrom<WitnessAnswer>(old, young, away, { isFrozen: true });
   const host = fc.record({ ssh: fc.constantFrom('answers', 'held', 'silent', 'unknown'), power: fc.constantFrom('on', 'unknown') });
-  fc.assert(
+  await fc.assert(
     fc.property(host, fc.array(answer, { maxLength: 4 }), (signs, witnesses) => {
       const mayRun = 2 * witnesses.filter((each) => each !== old).length >= witnesses.length;
       fc.pre(mayRun);

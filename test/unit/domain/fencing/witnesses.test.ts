@@ -27,8 +27,8 @@ test('a Machine that leaves keeps witnesses, but is none', () => {
   expect([...lists.values()].flat()).not.toContain('w-1');
 });
 
-test('each Machine has two or four others as witnesses, few are asked by many, and workers outlast all control planes', () => {
-  fc.assert(
+test('each Machine has two or four others as witnesses, few are asked by many, and workers outlast all control planes', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(1, 3, 5, 7), fc.integer({ min: 0, max: 40 }), (controlPlanes, workers) => {
       fc.pre(controlPlanes + workers >= 3);
       const lists = choose(running(controlPlanes, workers));
