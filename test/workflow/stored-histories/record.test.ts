@@ -8,10 +8,11 @@ import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.m
 import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
 import { fetchFleet, sendToFleet } from '../../../client/fleet/ask-fleet.ts';
+import { silentAfterMs } from '../../../domain/fencing/node-lease.ts';
 import { mapOwners } from '../../../domain/state/owner.ts';
 import { startPool } from '../../../workers/pools.ts';
 import { workflowGeneration, workflowTypes } from '../../../workflows/contracts/contracts.ts';
-import { fleetWorkflowId } from '../../../workflows/contracts/messages.ts';
+import { clusterWorkflowId, fleetWorkflowId } from '../../../workflows/contracts/messages.ts';
 import { startChartRepository } from '../../chart-repository.ts';
 import { lendHost } from '../../integration/hosts/support/lent-host.ts';
 import { fileCloud } from '../../integration/provisioner/file-cloud.ts';
@@ -26,6 +27,7 @@ import { simulatedDesired, type SimulatedWorld } from '../simulated-world.ts';
 import { unlessItHangs } from '../simulator-calls.ts';
 import { sessionOf } from '../temporal.ts';
 import { useClusters } from '../use-clusters.ts';
+import { startWriter } from '../writer.ts';
 import { anonymize } from './anonymize.ts';
 import { brokenReplayAdvice, readArchive, writeArchive } from './archive.ts';
 
@@ -40,6 +42,7 @@ test('records the histories of the current workflow generation', async () => {
   {
     await using world = await startSimulation(1000);
     await Promise.all([upgrade, configure, repair, recover, orderHost, rollOutFleet].map((run) => run(world, run.name.toLowerCase())));
+    await fence(world, 'fenced');
   }
   const histories = (await fetchHistories(env()))
     .filter(isNewPath)
@@ -117,6 +120,19 @@ async function recover(world: SimulatedWorld, name: string): Promise<void> {
   await succeed(name, send(name, 'recover', { backup, survey: await ask('surveyRecovery', { ...state, backup }) }));
   const { checked } = await ask('checkSource', { name: 'copy', from: name, id });
   await succeed('copy', ask(workflowTypes.recoverOnto, { name: 'copy', checked, allowClone: true, changes: [], actor }));
+}
+
+/** Moves the activities' clock, so it runs alone. */
+async function fence(world: SimulatedWorld, name: string): Promise<void> {
+  const writer = await startWriter(world.client, (await succeed(name, world.apply(simulatedDesired(name, 1, 2)))).identity.uid);
+  const machine = await writer.untilRuns();
+  await writer.setPower(machine, false);
+  await world.lookAtLeases();
+  world.skip(silentAfterMs);
+  await world.lookAtLeases();
+  await env()
+    .client.workflow.getHandle(`${clusterWorkflowId(name)}/machine/${machine}/fence`)
+    .result();
 }
 
 async function orderHost(world: SimulatedWorld, name: string): Promise<void> {
