@@ -129,7 +129,11 @@ test("without a power command a Pod waits for a person's word, which counts for 
   const [vouched] = (await until(name, () => true)).fences ?? [];
   await world.heal(world.uid);
   await world.fenceOf(machine).result();
-  await world.noticeSilence();
+  // While the worker's copy of the state has the old fence, a look starts a workflow that only ends it, and that would swallow the new one.
+  await world.lookAtLeases();
+  await world.fenceOf(machine).result();
+  world.skip(silentAfterMs);
+  await world.lookAtLeases();
   const { fences } = await until(name, (state) => state.fences?.some(({ renewedAt }) => renewedAt !== vouched?.renewedAt) === true);
   expect([vouched?.vouchedBy, fences?.[0]?.vouchedBy]).toEqual(['tester', undefined]);
   await world.expectHeld(machine);
