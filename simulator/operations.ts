@@ -31,6 +31,7 @@ import { hasBegun, runCommand } from './rules/run-command.ts';
 import type { SimulatedCluster, SimulatedMachine, SimulatedNode, SimulatedPod, LoadBalancerBackend } from './rules/state.ts';
 import { chooseTiming, certificateLifetime } from './rules/timing.ts';
 import type { Operation, RequestOf, AnswerOf } from './protocol.ts';
+import { outOfServiceTaint } from '../domain/fencing/node-lease.ts';
 
 type Handler<Request, Answer> = (cluster: SimulatedCluster, request: Request) => Outcome<Answer>;
 /** Handles a simulator request that concerns one Machine. */
@@ -267,7 +268,7 @@ function observeNode(node: SimulatedNode) {
 
 function readNode(node: SimulatedNode) {
   const { name, labels, annotations, taints = [] } = node;
-  return { name, labels, annotations, taints, conditions: conditionsOf(node) };
+  return { name, labels, annotations, taints: node.outOfService ? [...taints, outOfServiceTaint] : taints, conditions: conditionsOf(node) };
 }
 
 /** Wraps a simulator handler so that it runs only if the Machine is reachable over SSH. */

@@ -148,10 +148,14 @@ export function createFenceActivities(
       }
     },
 
-    /** Cuts the host's power, unless its kubelet is back. A failure is a result, because the witnesses may still give the proof. */
+    /** Cuts the host's power, unless its kubelet is back or a person has stepped in. A failure is a result, because the witnesses may still give the proof. */
     async cutPower(request: FenceTask): Promise<{ readonly cutFailure?: string }> {
-      const [task, signal] = [(await load(request))?.task, cancellationSignal()];
-      if (task === undefined || (await readLease(task, signal))?.renewedAt !== request.renewedAt) return {};
+      const [found, signal] = [await load(request), cancellationSignal()];
+      if (found === undefined) return {};
+      const { state, task } = found;
+      const cutFailure = state.paused === undefined ? whyHandsOff(state, task.machine) : 'the cluster is paused';
+      if (cutFailure !== undefined) return { cutFailure };
+      if ((await readLease(task, signal))?.renewedAt !== request.renewedAt) return {};
       try {
         await machines.cutPower?.(task, signal);
         return {};

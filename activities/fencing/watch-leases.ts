@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { defined } from '../../api/defined.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
-import { isFenced, judgeLease, type NodeLease, seeLease, type SeenLease } from '../../domain/fencing/node-lease.ts';
+import { hasFenceMark, isFenced, judgeLease, type NodeLease, seeLease, type SeenLease } from '../../domain/fencing/node-lease.ts';
 import { mustRunOnce } from '../../domain/fencing/single-pods.ts';
 import { chooseWitnesses } from '../../domain/fencing/witnesses.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
@@ -96,7 +96,7 @@ export function createLeaseWatch({ provider, maintenance, workload, host, now, s
     const nodes = new Map((due.length === 0 ? [] : await workload.readNodes(access, signal)).map((node) => [node.name, node]));
     await inBatches(due, sideBySide, async ({ name, memory, verdict, isWaiting, renewedAt }) => {
       const isOut = isFenced(nodes.get(name));
-      const isBack = isOut && verdict === 'renewed';
+      const isBack = hasFenceMark(nodes.get(name)) && verdict === 'renewed';
       const hasWork = isBack || (verdict === 'silent' && !isOut && (await maintenance.listPods(access, name, signal)).some(mustRunOnce));
       if (hasWork || isWaiting) await startFence({ ...scope, host: servingHost(state), machine: name, ...defined({ renewedAt }) });
       // A Node that is back is looked at again until its taint is gone, because the fence that has set it may still have been running.

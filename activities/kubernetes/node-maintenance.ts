@@ -12,9 +12,14 @@ import { readEvictionRefusal } from './eviction-answer.ts';
 import { listAll } from './list-all.ts';
 import { listBudgets } from './budgets.ts';
 import { nameOf } from './object-api.ts';
-import { FENCED_ANNOTATION, isFenced, type NodeLease, WITNESSES_ANNOTATION } from '../../domain/fencing/node-lease.ts';
+import {
+  FENCED_ANNOTATION,
+  hasFenceMark,
+  type NodeLease,
+  outOfServiceTaint,
+  WITNESSES_ANNOTATION,
+} from '../../domain/fencing/node-lease.ts';
 
-const outOfService = { key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' };
 /** Number of times that a patch is sent while other writers keep changing the Node. */
 const patchAttempts = 5;
 
@@ -101,8 +106,8 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
     async taintOutOfService(access, node, signal) {
       let timeAdded = new Date();
       await changeNode(access, node, signal, (found) => {
-        timeAdded = found.spec?.taints?.find(({ key }) => key === outOfService.key)?.timeAdded ?? timeAdded;
-        const patch = addTaint({ ...outOfService, timeAdded })(found);
+        timeAdded = found.spec?.taints?.find(({ key }) => key === outOfServiceTaint.key)?.timeAdded ?? timeAdded;
+        const patch = addTaint({ ...outOfServiceTaint, timeAdded })(found);
         return patch && { ...patch, metadata: { annotations: { [FENCED_ANNOTATION]: timeAdded.toISOString() } } };
       });
       return timeAdded.getTime();
@@ -111,9 +116,9 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
     async returnToService(access, node, signal) {
       let wasFenced = false;
       await changeNode(access, node, signal, (found) => {
-        wasFenced = isFenced({ annotations: found.metadata?.annotations ?? {} });
+        wasFenced = hasFenceMark({ annotations: found.metadata?.annotations ?? {} });
         const metadata = { annotations: { [FENCED_ANNOTATION]: null } };
-        return wasFenced ? { spec: {}, ...removeTaint(outOfService)(found), metadata } : undefined;
+        return wasFenced ? { spec: {}, ...removeTaint(outOfServiceTaint)(found), metadata } : undefined;
       });
       return wasFenced;
     },

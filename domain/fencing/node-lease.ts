@@ -1,4 +1,4 @@
-import type { NodeMetadata } from '../node/node-labels.ts';
+import type { NodeState } from '../node/node-update.ts';
 
 /** The Lease that a kubelet renews every ten seconds. */
 export type NodeLease = {
@@ -19,8 +19,15 @@ export const WITNESSES_ANNOTATION = 'slipway.dev/witnesses';
 /** Annotation of a Node whose out-of-service taint is Slipway's. A person's taint stays when the host returns. */
 export const FENCED_ANNOTATION = 'slipway.dev/fenced';
 
-export function isFenced(node: Pick<NodeMetadata, 'annotations'> | undefined): boolean {
+export const outOfServiceTaint = { key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' };
+
+export function hasFenceMark(node: Pick<NodeState, 'annotations'> | undefined): boolean {
   return node?.annotations[FENCED_ANNOTATION] !== undefined;
+}
+
+/** The annotation alone proves nothing: once a person has removed the taint, the host may have started Pods again. */
+export function isFenced(node: Pick<NodeState, 'annotations' | 'taints'> | undefined): boolean {
+  return hasFenceMark(node) && node?.taints.some(({ key }) => key === outOfServiceTaint.key) === true;
 }
 
 /** How long a Lease must stay the same before Slipway looks at its host. Looking changes nothing, so one missed renewal is enough. */

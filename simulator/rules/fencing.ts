@@ -1,5 +1,5 @@
 import type { HostSigns } from '../../domain/fencing/decide-fence.ts';
-import { FENCED_ANNOTATION, isFenced, type NodeLease } from '../../domain/fencing/node-lease.ts';
+import { FENCED_ANNOTATION, hasFenceMark, type NodeLease } from '../../domain/fencing/node-lease.ts';
 import { findByName } from './find-by-name.ts';
 import { findMachine, isReachable } from './machines.ts';
 import { replaceNode } from './nodes.ts';
@@ -29,7 +29,7 @@ export function takeOutOfService(node: SimulatedNode, marked: true | undefined):
 /** Removes Slipway's out-of-service taint. Answers false if the Node has none. */
 export function returnToService(cluster: SimulatedCluster, name: string): Outcome<boolean> {
   const node = findByName(cluster.nodes, name);
-  if (node === undefined || !isFenced(node)) return answer(cluster, false);
+  if (node === undefined || !hasFenceMark(node)) return answer(cluster, false);
   const { [FENCED_ANNOTATION]: _mark, ...annotations } = node.annotations;
   return answer(replaceNode(cluster, { ...node, outOfService: false, annotations }), true);
 }

@@ -8,6 +8,7 @@ import { apiServerBackends } from './api-server-backends.ts';
 import { provisionAgain } from './provision-machine.ts';
 import { repeatKubeadm, type Attempt, type FailedAttempt } from './repeat-kubeadm.ts';
 import { machineTask, type OnMachine, type OnNewMachine } from './step-context.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
 
 /**
  * What kubeadm does on the Machine. `prepare-control-plane` is the part of a join that does not change etcd's
@@ -45,7 +46,11 @@ export async function bootstrapMachine(
     if (down !== undefined) {
       // A restore fails instead of recreating a lost Machine, because the backup would have to be copied to it again.
       if (bootstrap === 'restore') throw down;
-      if (bootstrap === 'join-worker') await freeNodeName();
+      if (bootstrap === 'join-worker') {
+        // The Node may have got Pods before its host went silent.
+        if (abilitiesOf(task.machine.infrastructure).needsFencing) await run.phase('fence', ({ draining }) => draining.awaitFence(task));
+        await freeNodeName();
+      }
       await provisionAgain(input, run);
       return;
     }
