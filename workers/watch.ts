@@ -24,7 +24,7 @@ export function composeWatch({ client, ...deps }: Watched & { readonly client: C
   });
 }
 
-/** Creates the watch over the Nodes' Leases, and the function by which it and its fences report to a cluster's workflow. */
+/** Creates the loop that watches the Nodes' Leases, and `tell`, which sends a `FenceReport` to a cluster's workflow. */
 export function composeFencing(client: Client, services: Services) {
   const tell = async (cluster: string, report: FenceReport): Promise<void> =>
     ifFound(client.workflow.getHandle(clusterWorkflowId(cluster)).signal(fenceSignal, report));

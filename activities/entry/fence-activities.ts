@@ -107,7 +107,7 @@ export function createFenceActivities(
 
   return onHostQueue({
     /**
-     * Waits until there is proof, a reason to cut the power, or nothing left to do. Gives the witnesses their orders meanwhile.
+     * Polls `decideFence` until it says to free the Pods, cut the power, or do nothing. Each round may call `giveOrder` for the witnesses.
      * @param request `cutFailure` says why the last attempt to cut the power has failed
      */
     async awaitProof(request: FenceTask & { readonly cutFailure?: string }): Promise<FenceDecision> {
@@ -195,7 +195,7 @@ export function createFenceActivities(
         proof = decision.reasons.join('; ');
         await maintenance.taintOutOfService(access, request.machine, signal);
       }
-      // Takes the Node's Pods out of their Services, and ends its leaderships, sooner than Kubernetes would.
+      // Without this, Services keep the Node's Pods for 50 s, and its controller manager and scheduler keep their Leases until they expire.
       await maintenance.markNotReady(access, request.machine, signal);
       await deleteAtOnce({ maintenance, access, signal }, pods);
       return { proof };

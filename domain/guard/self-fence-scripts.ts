@@ -109,7 +109,7 @@ mkdir -p "$(dirname ${watchdogPath})"
 printf '[Manager]\\nRuntimeWatchdogSec=${selfFenceSeconds.watchdog}\\n' >${watchdogPath}
 systemctl daemon-reload`;
 
-/** Answers any request with the orders. The last line shows that the answer is whole. */
+/** A witness's HTTP response: its file `orders`, then the line "witness NAME", without which `supporters` ignores the response. */
 const answerHost = `dd bs=4096 count=1 of=/dev/null status=none
 printf 'HTTP/1.0 200 OK\\r\\n\\r\\n'
 cat ${guardFolder}/orders && echo "witness $1"`;

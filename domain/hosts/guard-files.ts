@@ -21,7 +21,7 @@ export type GuardUnit = (typeof guardUnits)[keyof typeof guardUnits];
 
 const { shutdown, uncordon, fence, stopPods, witness } = guardUnits;
 
-/** Ends self-fencing in the order in which no Pod is stopped for it. */
+/** Shell commands that disable the units of self-fencing, and remove the watchdog's configuration. */
 export const endSelfFencing = `systemctl disable --quiet --now ${fence} ${stopPods} ${witness}
 rm -f ${watchdogPath}`;
 
