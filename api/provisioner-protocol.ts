@@ -52,6 +52,10 @@ export const provisionerRequestSchema = z.discriminatedUnion('kind', [
       .array(z.object({ order, id: id.optional(), role: word, isBehindBastion: z.boolean().optional() }))
       .optional()
       .describe("The cluster's machines that may exist already. Changed rules must reach them too."),
+    mayBeOutdated: z
+      .boolean()
+      .optional()
+      .describe('True if `parameters` come from a backup. Make what is missing, but leave the rules and sizes of what exists.'),
     formerParameters: z
       .array(values)
       .optional()
@@ -141,7 +145,16 @@ export const provisionerAnswerSchemas = {
       .describe('True if Slipway should repeat the PrepareRequest every few minutes, so that the program can put back what is missing.'),
     answersPower: z.boolean().optional().describe('True if the program answers a PowerRequest. Otherwise it never gets one.'),
   }),
-  CleanUpRequest: z.object({ apiVersion, kind: z.literal('CleanUpAnswer') }),
+  CleanUpRequest: z.object({
+    apiVersion,
+    kind: z.literal('CleanUpAnswer'),
+    foundNothing: z
+      .boolean()
+      .optional()
+      .describe(
+        'True if nothing that was prepared was found, as with a credential of another project. Slipway decides whether it is gone.',
+      ),
+  }),
   PowerRequest: z.object({
     apiVersion,
     kind: z.literal('PowerAnswer'),

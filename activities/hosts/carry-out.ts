@@ -8,7 +8,7 @@ import { describeLostEndpoint } from '../../domain/hosts/cloud-problems.ts';
 import type { PoolTask } from '../../domain/hosts/decide-orders.ts';
 import { renderUserData } from '../../domain/hosts/first-contact.ts';
 import { removalOf } from '../../domain/hosts/host-state.ts';
-import { judgeListing, knownMachines } from '../../domain/hosts/judge-listing.ts';
+import { judgeEmptyCleanUp, judgeListing, knownMachines } from '../../domain/hosts/judge-listing.ts';
 import { preparationHash, removalOrder, unfitAttempts } from '../../domain/hosts/order.ts';
 import type { Order, PoolState, PoolUse, FailedCall } from '../../domain/hosts/order.ts';
 import { maskParameters } from '../../domain/secrets/given-secrets.ts';
@@ -173,7 +173,7 @@ async function prepare(use: PoolUse, context: PoolContext): Outcome {
     .filter(({ phase }) => phase === 'ordered')
     .map(({ spec }) => ({ role: spec.role, parameters: spec.parameters, ...defined({ failureDomain: spec.failureDomain }) }));
   const next = { cluster, ...defined({ installation: use.installation, prepared, formerParameters, admitted: unlessEmpty(admitted) }) };
-  const refusal = await askToPrepare(next, context, coming);
+  const refusal = await askToPrepare(next, context, { coming });
   if (refusal === undefined) return undefined;
   await inventory.pools.saveUse(pool.name, { ...use, setback: refusedSetback(refusal, setback, context) });
   return describeRefusal(refusal);
@@ -181,9 +181,12 @@ async function prepare(use: PoolUse, context: PoolContext): Outcome {
 
 /** Repeats a running cluster's PrepareRequest. Records a failure without throwing it, because `decidePool` spaces the attempts. */
 async function keep(use: PoolUse, context: PoolContext): Outcome {
-  const { now } = context;
+  const { pool, state, signal, now } = context;
   const [at, { problems = [], failure: before } = {}] = [now(), use.check];
-  const failure = await askToPrepare(use, context).then(
+  const mayBeOutdated = use.preparedFor === undefined || undefined;
+  // A firewall that is made again from a backup's parameters must admit this installation.
+  const needed = mayBeOutdated && (await findLockOut(context, { state, use, parameters: pool.provisioner.parameters }, signal));
+  const failure = await askToPrepare({ ...use, ...defined({ admitted: needed && unlessEmpty(needed) }) }, context, { mayBeOutdated }).then(
     (refusal) => refusal && refusedSetback(refusal, before, context),
     (error: unknown) => {
       if (error instanceof ProvisionerError) return nextSetback(before, error.message, at, now());
@@ -196,9 +199,9 @@ async function keep(use: PoolUse, context: PoolContext): Outcome {
 
 /** Sends a PrepareRequest, and stores the answer unless it is a refusal. The endpoint that a cluster uses never changes. @throws ProvisionerError */
 async function askToPrepare(
-  { setback: _setback, ...use }: PoolUse,
+  { setback, ...use }: PoolUse,
   context: PoolContext,
-  coming?: Extract<ProvisionerRequest, { kind: 'PrepareRequest' }>['coming'],
+  { coming, mayBeOutdated }: Pick<Extract<ProvisionerRequest, { kind: 'PrepareRequest' }>, 'coming' | 'mayBeOutdated'>,
 ): Promise<ProvisionerRefusal | undefined> {
   const { records, pool, state, signal, now } = context;
   const [at, { cluster, prepared: before, formerParameters, admitted = [] }] = [now(), use];
@@ -212,7 +215,7 @@ async function askToPrepare(
       role,
       ...defined({ id: machine?.id, isBehindBastion }),
     })),
-    ...defined({ coming, shared: before?.shared, formerParameters: formerParameters && [...formerParameters] }),
+    ...defined({ coming, mayBeOutdated, shared: before?.shared, formerParameters: formerParameters && [...formerParameters] }),
   };
   const { desired, allocation } = (await records.load(cluster.uid)) ?? {};
   // A cluster gets its allocation, and with it the endpoint's address, only after its first machines.
@@ -241,7 +244,8 @@ async function askToPrepare(
     );
   }
   const check = { at, problems: problems.map((problem) => `pool ${pool.name}: ${problem}`) };
-  await saveUnlessReleased({ ...use, prepared, preparedFor: preparationHash(pool.provisioner), check }, context);
+  const standing = mayBeOutdated ? defined({ setback }) : { preparedFor: preparationHash(pool.provisioner) };
+  await saveUnlessReleased({ ...use, prepared, ...standing, check }, context);
   return undefined;
 }
 
@@ -254,8 +258,8 @@ async function saveUnlessReleased(use: PoolUse, { inventory: { pools }, pool }: 
   if ((await pools.findUse(pool.name, use.cluster.uid)) !== undefined) await pools.saveUse(pool.name, use);
 }
 
-async function cleanUp({ cluster, prepared, installation }: PoolUse, context: PoolContext): Promise<void> {
-  const { inventory, pool, signal } = context;
+async function cleanUp(use: PoolUse, context: PoolContext): Promise<void> {
+  const [{ inventory, records, pool, signal }, { cluster, prepared, installation }] = [context, use];
   // First removes machines of a recovered cluster that have no order, because no later ListRequest has their tags.
   const left = installation === undefined ? [] : await listOfCluster(pool, { cluster, installation }, signal);
   const removals = [...new Set((await inventory.pools.withoutReleased(left)).map(({ order }) => order))].map(removalOrder);
@@ -263,7 +267,12 @@ async function cleanUp({ cluster, prepared, installation }: PoolUse, context: Po
   // The deletion of the cluster names the machines that this listing finds without an order.
   await compareWithCloud(context);
   const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context), shared: prepared?.shared ?? {} };
-  await callProvisioner(pool, { kind: 'CleanUpRequest', ...request }, signal);
+  if ((await callProvisioner(pool, { kind: 'CleanUpRequest', ...request }, signal)).foundNothing === true) {
+    // Reads the pool again, because the request may have used a newer credential than `context.state` knows.
+    const state = (await inventory.pools.list({ pool: pool.name })).find(({ name }) => name === pool.name) ?? context.state;
+    const [doubt] = judgeEmptyCleanUp(state, use, (await records.load(cluster.uid))?.deletedAt ?? 0).reasons;
+    if (doubt !== undefined) throw new BlindPoolError(doubt);
+  }
   await inventory.pools.removeUse(pool.name, cluster.uid);
 }
 

@@ -103,11 +103,16 @@ export async function refuseBlindPool(inventory: Inventory, pool: ProvisionedPoo
   if (reason !== undefined) throw new PoolRefusedError(`the changed ${reason}. No pool was changed.`);
 }
 
-/** Takes the owner's word that all machines of a pool are deleted. Returns false if there is no such pool. @throws PoolRefusedError */
+/**
+ * Takes the owner's word that all that a pool has made is deleted, or, while a machine answers, all of its deleted clusters. Returns false if
+ * there is no such pool. @throws PoolRefusedError
+ */
 export async function forgetMachines(inventory: Inventory, name: string): Promise<boolean> {
   const state = (await inventory.pools.list()).find((pool) => pool.name === name);
   if (state === undefined) return false;
   const [running] = await findRunning(inventory, state.orders);
+  const leaving = state.uses.flatMap(({ phase, cluster }) => (phase === 'leaving' ? cluster.uid : []));
+  if (running !== undefined && leaving.length > 0) return inventory.pools.noteGone(name, leaving).then(() => true);
   if (running !== undefined) {
     throw new PoolRefusedError(
       `machine ${running.name} of pool ${name} still answers at ${running.address}. Nothing was changed. Delete it, or store a credential of its project: slipway host import -f FILE`,

@@ -192,8 +192,8 @@ function registerUse(command: Command): void {
     .command('forget')
     .summary('say that you have deleted all machines of a pool yourself')
     .description(
-      "Lets a pool go on whose provisioner finds none of its machines. Until then, Slipway takes the pool's credential for that of another\n" +
-        'project, and makes and deletes nothing. Refused while one of the machines answers.',
+      "Lets a pool go on whose provisioner finds none of its machines, or nothing of a deleted cluster. Until then, Slipway takes the pool's\n" +
+        'credential for that of another project. A machine that answers is never forgotten.',
     )
     .argument('<pool/name>', 'a pool with a provisioner')
     .option('-y, --yes', 'do not ask for confirmation')

@@ -83,12 +83,12 @@ export async function forgetMachines(argument: string, { yes }: { readonly yes?:
   const name = requireName(argument.replace(/^pool\//, ''));
   const isAgreed = await confirmOrRefuse({
     yes,
-    question: `Have you deleted all machines of pool ${name}? You would go on paying for any that are left.`,
-    what: `this makes Slipway take all machines of pool ${name} for deleted`,
+    question: `Have you deleted all that pool ${name} does not find? You would go on paying for what is left.`,
+    what: `this makes Slipway take all that pool ${name} does not find for deleted`,
   });
   if (!isAgreed) return writeStory('nothing was changed');
   if (!(await withTemporal((session) => askInventory(session, 'forgetPoolMachines', { name })))) throw noSuchPool(name);
-  writeStory(`the machines that pool ${name} does not find count as deleted now`);
+  writeStory(`what pool ${name} does not find counts as deleted now`);
 }
 
 function noSuchPool(name: string): NotFoundError {

@@ -18,9 +18,10 @@ export function findCloudProblems(
       const { name, orders, listing } = pool;
       if (prepared === undefined || phase === 'leaving') return [];
       const { isBlind, at = 0, failingSince = at, missing = [] } = listing ?? {};
+      const isCurrent = preparedFor === undefined ? setback === undefined : preparedFor === preparationHash(pool);
       const failures = [
         isBlind || at - failingSince >= listingPatienceMs ? listing?.failure : undefined,
-        ...[preparedFor === preparationHash(pool) ? check?.failure : setback].filter(isLasting).map(({ message }) => message),
+        ...[isCurrent ? check?.failure : setback].filter(isLasting).map(({ message }) => message),
       ].filter((failure) => failure !== undefined);
       const unlisted = orders.flatMap(({ id, machine }) => {
         const claim = claims.get(id);

@@ -241,14 +241,13 @@ function decideKeep(use: PoolUse, orders: readonly Order[], facts: PoolFacts): r
   return now - at >= everyMs || at < pool.savedAt ? task('put back what is missing') : [];
 }
 
-/**
- * True if a repetition would send the parameters that the cluster has, with a credential that has found its machines. A recovered cluster
- * has no `preparedFor` until its next machine or change, because the pool from its backup may be older than the cloud's rules.
- */
-function mayKeep({ preparedFor, isRestoring }: PoolUse, pool: PoolState): boolean {
-  const { listing, savedAt } = pool;
+/** True if a repetition would send the parameters that the cluster or its backup has, with a credential that has found its machines. */
+function mayKeep(use: PoolUse, pool: PoolState): boolean {
+  const [{ prepared, preparedFor, isRestoring }, { listing, savedAt, orders }] = [use, pool];
+  const runs = prepared !== undefined && orders.some(({ cluster, phase }) => cluster.uid === use.cluster.uid && phase === 'ready');
+  const isRecovered = preparedFor === undefined && runs && !listOutdated(pool).includes(use);
   const sees = listing !== undefined && listing.failure === undefined && listing.at >= savedAt;
-  return sees && !isRestoring && preparedFor === preparationHash(pool);
+  return sees && !isRestoring && (isRecovered || preparedFor === preparationHash(pool));
 }
 
 /** True if an order's machine could not be made, and the provisioner has not looked at what the cluster's machines share since. */

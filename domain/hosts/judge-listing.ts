@@ -1,4 +1,4 @@
-import type { ListedMachine, Order, PoolState } from './order.ts';
+import type { ListedMachine, Order, PoolState, PoolUse } from './order.ts';
 
 /** Milliseconds for which a credential that has found a machine to delete is believed when it finds no other. */
 const believedMs = 60 * 60_000;
@@ -21,6 +21,24 @@ export function judgeListing(
   const isDeleting = pool.seen?.savedAt === pool.savedAt && Math.abs(now - pool.seen.at) < believedMs;
   if (known.length === 0 || isDeleting || machines.some(({ order }) => known.includes(order))) return { action: 'believe', reasons: [] };
   return { action: 'refuse', reasons: [describeBlindness(pool.name, known)] };
+}
+
+/**
+ * Decides whether a clean-up that has found nothing shows that a cluster's shared resources are gone. It does if the pool's credential has
+ * served this cluster before, so that a repeated clean-up ends, or if the owner says so.
+ * @param deletedAt when the cluster was deleted. A credential that was stored later may have found only another cluster's machines
+ */
+export function judgeEmptyCleanUp(
+  { name, savedAt, seen, gone }: Pick<PoolState, 'name' | 'gone' | 'seen' | 'savedAt'>,
+  { cluster, prepared, check }: PoolUse,
+  deletedAt: number,
+): { readonly action: 'believe' | 'refuse'; readonly reasons: readonly string[] } {
+  const hasPrepared = check !== undefined && check.failure === undefined && check.at >= savedAt;
+  const hasDeleted = seen?.savedAt === savedAt && savedAt <= deletedAt;
+  const isAgreed = gone?.savedAt === savedAt || gone?.orders.includes(cluster.uid) === true;
+  if (prepared === undefined || hasPrepared || hasDeleted || isAgreed) return { action: 'believe', reasons: [] };
+  const reason = `pool ${name} finds nothing of what it has prepared for cluster ${cluster.name}, so its credential may be of another project. If you have deleted all of that yourself, run slipway host forget pool/${name}`;
+  return { action: 'refuse', reasons: [reason] };
 }
 
 export function describeBlindness(pool: string, known: readonly string[]): string {

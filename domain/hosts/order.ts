@@ -90,7 +90,10 @@ export type PoolUse = {
   /** Set until a recovery has restored all orders of the cluster. */
   readonly isRestoring?: true;
   readonly prepared?: Omit<ProvisionerAnswer<'PrepareRequest'>, 'mended' | 'problems'>;
-  /** The `preparationHash` that the pool had when the provisioner answered the PrepareRequest. Empty if an earlier release has asked. */
+  /**
+   * The `preparationHash` that the pool had when the provisioner answered the PrepareRequest. Empty if an earlier release has asked.
+   * Undefined after a recovery, until the cluster's next machine or the pool's next change.
+   */
   readonly preparedFor?: string;
   /** Parameters that the cluster may have been prepared with before an upgrade of Slipway or a recovery. */
   readonly formerParameters?: readonly KnownParameters[];
@@ -135,7 +138,10 @@ export type PoolState = Pick<Provisioner, 'parameters' | 'bastion' | 'minMachine
   readonly listing?: PoolListing;
   /** When the provisioner last found a machine that Slipway was about to delete, and the pool's `savedAt` then. */
   readonly seen?: { readonly at: number; readonly savedAt: number };
-  /** Orders whose machines count as deleted without proof. `savedAt` is the pool's when its owner last said so. */
+  /**
+   * IDs of the orders whose machines count as deleted without proof, and UIDs of the clusters whose shared resources do. `savedAt` is the
+   * pool's when its owner last said so of all its machines.
+   */
   readonly gone?: { readonly orders: readonly string[]; readonly savedAt?: number };
 };
 

@@ -14,6 +14,8 @@ type Wanted = {
   readonly type: string;
   /** False if `type` is only the default. */
   readonly isTypeNamed: boolean;
+  /** True if a running balancer's type may be newer than `type`. */
+  readonly mayBeOutdated: boolean;
 };
 
 function serviceOf({ cluster: { apiServerPort: port }, endpoint }: Wanted) {
@@ -118,8 +120,13 @@ async function keepSettings(project: Project, balancer: Balancer, wanted: Wanted
   });
 }
 
-async function keepType(project: Project, { id, name, load_balancer_type: actual }: Balancer, { type, isTypeNamed }: Wanted) {
+async function keepType(
+  project: Project,
+  { id, name, load_balancer_type: actual }: Balancer,
+  { type, isTypeNamed, mayBeOutdated }: Wanted,
+) {
   const { api, before, shared } = project;
+  if (mayBeOutdated) return;
   // The manual of 0.4.0 told the owner to change the type at Hetzner. The default must not undo that.
   if (shared.loadBalancerType === undefined && !isTypeNamed) return;
   shared.loadBalancerType = type;

@@ -19,7 +19,7 @@ export const readParameters = (parameters: unknown) => check(parametersSchema, p
 
 /** Makes what a cluster's servers share, or puts back what differs. Makes the free resources first, which proves that the token may write. */
 export async function prepareCluster(api: Api, request: Request<'PrepareRequest'>) {
-  const { cluster, endpoint, machines = [] } = request;
+  const { cluster, endpoint, mayBeOutdated = false, machines = [] } = request;
   const parameters = readParameters(request.parameters);
   const { location, loadBalancerType: type } = parameters;
   const [project, offers] = [openProject(api, request), readOffers(api)];
@@ -48,13 +48,13 @@ export async function prepareCluster(api: Api, request: Request<'PrepareRequest'
     await project.label('servers', 'server', server, { ...tags, 'slipway-order': server.order, ...(role && { [ROLE_LABEL]: role }) });
   }
   const network = await keepNetwork(project, found, { range: parameters.network, findZone: () => offers.findZone(location), servers });
-  await applyFirewall(project, await ensureFirewall(project, parameters.sshNetworks), servers);
+  await applyFirewall(project, await ensureFirewall(project, parameters.sshNetworks, mayBeOutdated), servers);
   await keepApart(
     project,
     servers.filter((server) => roleOf(server) === 'control-plane'),
   );
   await project.ensureKey();
-  const host = endpoint && (await keepBalancer(project, { cluster, endpoint, location, network, type, isTypeNamed }));
+  const host = endpoint && (await keepBalancer(project, { cluster, endpoint, location, network, type, isTypeNamed, mayBeOutdated }));
   return {
     shared: project.shared,
     ...(host && { endpoint: { host } }),
@@ -78,8 +78,9 @@ async function keepApart(project: Project, controlPlanes: readonly Server[]): Pr
   }
 }
 
-export async function cleanUpCluster(api: Api, request: Request<'CleanUpRequest'>): Promise<void> {
+export async function cleanUpCluster(api: Api, request: Request<'CleanUpRequest'>) {
   const project = openProject(api, request);
+  const foundNothing = !(await seesProject(api, project.before));
   for (const key of ['balancer', 'address'] as const) await project.remove(key);
   const [network, firewall] = [await project.locate('network'), await project.locate('firewall')];
   // Hetzner deletes a network that is in use, and cuts its servers off. Both lists may still name a server that was just deleted.
@@ -97,4 +98,5 @@ export async function cleanUpCluster(api: Api, request: Request<'CleanUpRequest'
   );
   if (firewall && selectors?.length) await api.act('firewalls', firewall.id, 'remove_from_resources', { remove_from: selectors });
   for (const key of ['firewall', 'placementGroup', 'sshKey', 'network'] as const) await project.remove(key);
+  return { foundNothing: foundNothing && network === undefined };
 }

@@ -9,12 +9,20 @@ const description = 'slipway';
 /** A firewall covers only the public interfaces. Kubernetes and the load balancer use the private ones. */
 const openings = [{ protocol: 'tcp', port: '22' }, { protocol: 'icmp' }];
 
-/** Makes the cluster's firewall, or gives Slipway's rules in it exactly these networks. */
-export async function ensureFirewall(project: Project, networks: readonly string[] | undefined): Promise<Resource<'firewalls'>> {
+/**
+ * Makes the cluster's firewall, or gives Slipway's rules in it exactly these networks.
+ * @param mayBeOutdated true if a rule for SSH in the firewall may be newer than `networks`
+ */
+export async function ensureFirewall(
+  project: Project,
+  networks: readonly string[] | undefined,
+  mayBeOutdated: boolean,
+): Promise<Resource<'firewalls'>> {
   const { api, before, shared, mended } = project;
   const wanted = listRules(networks);
   const firewall = await project.ensure('firewall', { rules: wanted });
   const { id, name, rules } = firewall;
+  if (mayBeOutdated && rules.some((rule) => rule.direction === 'in' && rule.port === '22')) return firewall;
   const marked = rules.filter((rule) => rule.description === description);
   const unmarked = wanted.flatMap((one) => rules.find((rule) => !rule.description && opensSame(rule, one)) ?? []);
   // Earlier releases marked no rule, and told the owner to narrow theirs in the console. The default must not widen those again.

@@ -20,8 +20,7 @@ export async function serve(api: Api, request: ProvisionerRequest): Promise<obje
       await deleteServers(api, request);
       return { kind: 'DeleteAnswer' };
     case 'CleanUpRequest':
-      await cleanUpCluster(api, request);
-      return { kind: 'CleanUpAnswer' };
+      return { kind: 'CleanUpAnswer', ...(await cleanUpCluster(api, request)) };
     case 'PowerRequest':
       return servePower(request, () => readServer(api, request));
   }

@@ -30,7 +30,8 @@ async function serve(request: ProvisionerRequest): Promise<object> {
       await deleteMachine(virsh, request);
       return { kind: 'DeleteAnswer' };
     case 'CleanUpRequest':
-      return { kind: 'CleanUpAnswer' };
+      // Another uri may be of another hypervisor, whose list lacks a machine that a killed request has left.
+      return { kind: 'CleanUpAnswer', foundNothing: (request.shared['uri'] ?? uri) !== uri };
     case 'PowerRequest':
       return servePower(request, () => readMachine(virsh, request));
   }

@@ -162,8 +162,9 @@ async function findRouters(client: Client, network: string): Promise<readonly { 
 }
 
 /** Removes a cluster's shared OpenStack resources. It finds them by name, so it also removes what a failed `prepare` left behind. */
-export async function cleanUp(client: Client, request: CleanUpRequest): Promise<void> {
+export async function cleanUp(client: Client, request: CleanUpRequest) {
   const owner = ofCluster(request);
+  let foundNothing = true;
   const removeOwn = async (kind: ResourceKind): Promise<void> => remove(client, kind, await findAll(client, kind, { name: owner.name }));
   await remove(client, 'floating ip', await findFloatingIPs(client, owner));
   await removeOwn('port');
@@ -174,10 +175,10 @@ export async function cleanUp(client: Client, request: CleanUpRequest): Promise<
   await removeOwn('router');
   for (const kind of ['security group', 'server group'] as const) {
     const groups = await client.read(z.array(z.object({ ID: z.string(), Name: z.string() })), `${kind} list`, {});
-    await remove(
-      client,
-      kind,
-      groups.filter(({ Name }) => Name.startsWith(`${owner.name}-`)).map(({ ID }) => ID),
-    );
+    const own = groups.filter(({ Name }) => Name.startsWith(`${owner.name}-`)).map(({ ID }) => ID);
+    // Each prepared cluster has groups, and they are removed last.
+    foundNothing &&= own.length === 0;
+    await remove(client, kind, own);
   }
+  return { foundNothing };
 }

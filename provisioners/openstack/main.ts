@@ -29,8 +29,7 @@ async function serve(request: ProvisionerRequest): Promise<object> {
       await deleteMachine(client, request);
       return { kind: 'DeleteAnswer' };
     case 'CleanUpRequest':
-      await cleanUp(client, request);
-      return { kind: 'CleanUpAnswer' };
+      return { kind: 'CleanUpAnswer', ...(await cleanUp(client, request)) };
     case 'PowerRequest':
       return servePower(request, () => readServer(client, request));
   }

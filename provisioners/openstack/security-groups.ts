@@ -54,6 +54,8 @@ export async function ensureSecurityGroups(
       Name?.startsWith(`${owner.name}-`) === true ? [[Name.slice(owner.name.length + 1), ID] as const] : [],
     ),
   );
+  // The rules of these groups may be newer than the parameters.
+  const untouched = new Set(request.mayBeOutdated === true ? groups.keys() : []);
   for (const role of [...(hasBastion ? ['bastion'] : []), 'all', ...own.flatMap((rule) => rule.role ?? [])]) {
     const marks = { description: owner.description, tag: parameters.tags };
     groups.set(role, groups.get(role) ?? (await ensure(client, 'security group', `${owner.name}-${role}`, marks)));
@@ -76,7 +78,8 @@ export async function ensureSecurityGroups(
   // Adds before it removes, so that what stays admitted is never cut off.
   const kept = new Set<string>();
   for (const [role, group] of groups) {
-    for (const rule of [...(builtIn[role] ?? []), ...own.filter(isOf(role))]) kept.add(await addRule(client, group, rule));
+    const wanted = untouched.has(role) ? [] : [...(builtIn[role] ?? []), ...own.filter(isOf(role))];
+    for (const rule of wanted) kept.add(await addRule(client, group, rule));
     // Checking a machine's port takes two calls, so `attach` gets a built-in group's members only if that group's ID has changed.
     const mayLack = role in builtIn ? known[role] !== undefined && known[role] !== group : own.some((rule) => rule.role === role);
     const members = machines.filter((machine) => (role === 'all' ? machine.role !== 'bastion' : machine.role === role));
@@ -86,6 +89,7 @@ export async function ensureSecurityGroups(
     ({ securityGroupRules: rules }) => openStackParametersSchema.shape.securityGroupRules.safeParse(rules).data ?? [],
   );
   for (const [role, group] of groups) {
+    if (untouched.has(role)) continue;
     const { rules } = await client.read(z.object({ rules: z.array(withID) }), 'security group show', {}, group);
     const isOwn = (rule: FoundRule): boolean =>
       rule.description?.endsWith(MARK) === true ||

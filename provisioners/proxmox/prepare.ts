@@ -6,6 +6,7 @@ import { findKnown, isOffline, listResources, listTasks, pathOf, readConfig, rea
 import { findRoom, survey, type Site } from './nodes.ts';
 import { parametersSchema } from '../../api/proxmox-parameters.ts';
 import { findFreeId, listSlots } from './place.ts';
+import { hasVolume, seedName } from './remove.ts';
 
 type PrepareRequest = Extract<ProvisionerRequest, { kind: 'PrepareRequest' }>;
 type Coming = NonNullable<PrepareRequest['coming']>;
@@ -31,8 +32,18 @@ export async function prepare(api: Api, request: PrepareRequest): Promise<{ mend
     const tags = { ...request.tags, 'slipway-order': order, 'slipway-role': role };
     const machine = await findKnown(api, resources, { order, id, tags });
     if (machine === undefined) continue;
-    if (isOffline(resources, machine.node)) stranded.push(machine);
-    else if (withTags([machine], tags).length === 0) {
+    if (isOffline(resources, machine.node)) {
+      stranded.push(machine);
+      continue;
+    }
+    // A node or storage that does not answer proves nothing.
+    const seed = await findLostSeed(api, machine, order).catch(() => undefined);
+    if (seed !== undefined) {
+      problems.push(
+        `VM ${id} (${order}) cannot start again, because its seed ${seed} is deleted. Replace its Machine, which slipway host list names: slipway delete machine NAME`,
+      );
+    }
+    if (withTags([machine], tags).length === 0) {
       await putTagsBack(api, machine, tags).then(
         () => mended.push(`VM ${id} (${order}) had lost its tags, and has them again`),
         report(`VM ${id} (${order}) has lost its tags, and they cannot be put back`),
@@ -53,6 +64,12 @@ export async function prepare(api: Api, request: PrepareRequest): Promise<{ mend
     );
   }
   return { mended: mended.slice(0, 20), problems: problems.slice(0, 20) };
+}
+
+/** Returns the attached seed that its storage lacks. It cannot be made again, because Slipway has discarded the host key in it. */
+async function findLostSeed(api: Api, machine: Resource, order: string): Promise<string | undefined> {
+  const [volume] = (await readConfig(api, machine)).scsi1?.split(',') ?? [];
+  return volume?.endsWith(`:iso/${seedName(order)}`) === true && !(await hasVolume(api, machine.node, volume)) ? volume : undefined;
 }
 
 async function putTagsBack(api: Api, machine: Resource, tags: PrepareRequest['tags']): Promise<void> {

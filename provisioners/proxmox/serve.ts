@@ -40,7 +40,8 @@ export async function serve(request: ProvisionerRequest, token: string): Promise
       await retry(() => deleteMachine(api, request));
       return { kind: 'DeleteAnswer' };
     case 'CleanUpRequest':
-      return { kind: 'CleanUpAnswer' };
+      // Another url may be of another Proxmox cluster, whose list lacks a machine that a killed request has left.
+      return { kind: 'CleanUpAnswer', foundNothing: (request.shared['url'] ?? server.url) !== server.url };
     case 'PowerRequest':
       return retry(() => servePower(request, () => readMachine(api, request)));
   }

@@ -211,6 +211,26 @@ test("another project's token makes nothing", async () => {
   expect(cloud.listEverything()).toEqual(before);
 });
 
+test("a clean-up says that it has found nothing with another project's token, and when it is repeated", async () => {
+  const { cloud, prepare, ask } = await open();
+  await prepare();
+  expect(await ask('CleanUpRequest', { as: otherToken })).toMatchObject({ foundNothing: true });
+  expect([await ask('CleanUpRequest'), cloud.listEverything()]).toMatchObject([{ foundNothing: false }, []]);
+  expect(await ask('CleanUpRequest')).toMatchObject({ foundNothing: true });
+});
+
+test("a backup's parameters put back what is missing, and leave newer rules and a newer type of load balancer", async () => {
+  const { cloud, known, prepare, one, destroy } = await openRunning();
+  const { shared, host } = known;
+  await prepare({ parameters: { sshNetworks: ['192.0.2.0/24'], loadBalancerType: 'lb21' } });
+  const [before, rules] = [cloud.listEverything().toSorted(), structuredClone(one('firewalls')['rules'])];
+  expect(await prepare({ shared, mayBeOutdated: true })).toMatchObject({ mended: [], problems: [] });
+  expect([one('firewalls')['rules'], one('load_balancers')['load_balancer_type']]).toEqual([rules, 'lb21']);
+  for (const collection of ['firewalls', 'load_balancers']) await destroy(collection);
+  expect(await prepare({ mayBeOutdated: true })).toMatchObject({ endpoint: { host }, problems: [] });
+  expect(cloud.listEverything().toSorted()).toEqual(before);
+});
+
 test('the clean-up names a server that still uses the network, and lifts the protections once it is gone', async () => {
   const { cloud, ask, one } = await openRunning();
   await ask('DeleteRequest', { order: 'b' });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'vitest';
 import { PROVISIONER_API_VERSION } from '../../../api/provisioner-protocol.ts';
 import type { Client, Flags } from '../../../provisioners/openstack/client.ts';
-import { prepare } from '../../../provisioners/openstack/cluster.ts';
+import { cleanUp, prepare } from '../../../provisioners/openstack/cluster.ts';
 import { deleteMachine, listMachines } from '../../../provisioners/openstack/machines.ts';
 import { ofCluster, ofOrder } from '../../../provisioners/openstack/ownership.ts';
 
@@ -45,7 +45,11 @@ function openCloud(answers: Readonly<Record<string, unknown>> = {}) {
     },
   };
   const request = { ...common, cluster, shared, endpoint: { port: 6443, host: endpoint.host }, machines: [{ order: 'm', role: 'worker' }] };
-  return { client, changes, repeat: () => prepare(client, { ...request, kind: 'PrepareRequest' }, { externalNetwork: false }) };
+  return {
+    client,
+    changes,
+    repeat: (more = {}) => prepare(client, { ...request, ...more, kind: 'PrepareRequest' }, { externalNetwork: false }),
+  };
 }
 
 test('a repetition on OpenStack changes nothing that is intact, and puts the machines into a security group that it makes again', async () => {
@@ -71,4 +75,22 @@ test('a server without its metadata is listed and deleted by its ID', async () =
   assert.deepEqual(await listMachines(client, { ...common, kind: 'ListRequest', known: [known] }), [{ ...known, createdAt: 'then' }]);
   await deleteMachine(client, { ...common, kind: 'DeleteRequest', ...known });
   assert.deepEqual(changes, ['server delete own']);
+});
+
+test("a backup's parameters change no rule of a security group that exists", async () => {
+  const newer = { id: 'r', direction: 'ingress', description: '(slipway)' };
+  const rules = {
+    'security group show': { rules: [newer] },
+    'security group rule show': newer,
+    'security group rule create': { id: 'old' },
+  };
+  const { repeat, changes } = openCloud(rules);
+  assert.deepEqual([(await repeat({ mayBeOutdated: true })).mended, changes], [[], []]);
+});
+
+test('a clean-up on OpenStack says whether it has found anything', async () => {
+  const request = { ...common, kind: 'CleanUpRequest', cluster, shared } as const;
+  const empty = { 'network list': [], 'port list': [], 'security group list': [], 'server group list': [] };
+  assert.deepEqual(await cleanUp(openCloud(empty).client, request), { foundNothing: true });
+  assert.deepEqual(await cleanUp(openCloud({ 'network list': [] }).client, request), { foundNothing: false });
 });

@@ -37,16 +37,25 @@ async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredClu
   const { inventory, runner, box, folder, run } = open;
   await mkdir(`${cloud}/machines`);
   const env = Object.entries({ CLOUD: cloud, PORT: String(port) }).map(([name, value]) => ({ name, value }));
-  const world = { isDeleted: false, skippedMs: 0, isPaused: false, problems: [] as readonly CloudProblem[], journal: [] as JournalEntry[] };
+  const world = {
+    isDeleted: false,
+    deletedAt: 0,
+    skippedMs: 0,
+    isPaused: false,
+    problems: [] as readonly CloudProblem[],
+    journal: [] as JournalEntry[],
+  };
   const records = {
-    isDeleted: async () => world.isDeleted,
-    load: async () =>
-      recordOf({
+    isDeleted: async (uid: string) => world.isDeleted && uid === cluster.uid,
+    load: async () => ({
+      ...(world.isDeleted && { deletedAt: world.deletedAt }),
+      ...recordOf({
         ...state,
         desired: { ...desired, ...own },
         cloudProblems: world.problems,
         ...(world.isPaused && { paused: { actor: 'anna', at: 0 } }),
       }),
+    }),
     appendJournal: async (_uid: string, ...entries: readonly JournalEntry[]) => (world.journal.push(...entries), entries),
   };
   const tellProblems = async (_name: string, problems: readonly CloudProblem[]) => void (world.problems = problems);
@@ -87,22 +96,23 @@ async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredClu
       return run((activities) => activities.savePools({ pools, dryRun: false }));
     },
     /** Adds a machine that a Machine uses. */
-    addMachine: async (id: string) => {
+    addMachine: async (id: string, of = cluster) => {
       const lent = await lendHost();
       const [address, spec] = ['127.0.0.1', { hash: '', role: 'worker', parameters: {} }] as const;
-      const ordered = { spec: '', cluster: cluster.name, machineId: 'i-1', since: 0, nodeLabels: {} };
+      const ordered = { spec: '', cluster: of.name, machineId: 'i-1', since: 0, nodeLabels: {} };
       const login = { address, port: lent.port, user: 'admin', hostKey: lent.hostKey.publicKey };
       await writeFile(`${cloud}/machines/${id}`, '');
       await inventory.save({ name: id, pool: 'cloud', labels: {}, ...login, ordered }, lent.clientKey.privateKey);
-      await inventory.claim(id, { cluster, machine: id });
-      await inventory.pools.ensureOrders('cloud', cluster, [
+      await inventory.claim(id, { cluster: of, machine: id });
+      await inventory.pools.ensureOrders('cloud', of, [
         { id, spec, phase: 'ready', machine: { id: 'i-1', address, port: lent.port, at: 0 } },
       ]);
-      await inventory.pools.addUse('cloud', cluster);
+      await inventory.pools.addUse('cloud', of);
       return lent;
     },
     delete: () => {
       world.isDeleted = true;
+      world.deletedAt ||= Date.now();
       return createHostInfrastructure({ inventory, runner, host: 'local', software: noSoftware, ...records }).deleteCluster(
         cluster,
         signal,
@@ -451,4 +461,58 @@ test('a machine that cannot be deleted makes room for another at maxMachines, bu
   const [pool] = await cloud.inventory.pools.list();
   const stuck = pool?.orders.find(({ id }) => id === first);
   expect(pool && stuck && countUnordered({ ...pool, orders: [stuck, stuck] })).toBe(0);
+});
+
+/** Opens a cloud whose clean-up finds nothing, with a cluster whose last machine was deleted by the stored credential. */
+async function openEmptied() {
+  const cloud = await openCloud();
+  await cloud.addMachine(first);
+  const prepared = { apiVersion: PROVISIONER_API_VERSION, kind: 'PrepareAnswer' } as const;
+  await cloud.inventory.pools.saveUse('cloud', { cluster, prepared, preparedFor: preparationHash({ parameters: {} }) });
+  await cloud.write('CleanUpRequest', 'echo the answer is lost >&2; exit 1');
+  await cloud.start();
+  await expect(cloud.delete()).rejects.toThrow('the answer is lost');
+  const findsNothing = () => cloud.write('CleanUpRequest', `more=', "foundNothing": true'`);
+  return { ...cloud, findsNothing };
+}
+
+test('a repeated clean-up that finds nothing ends the deletion', async () => {
+  const cloud = await openEmptied();
+  await cloud.findsNothing();
+  cloud.world.skippedMs = 60_000;
+  expect((await cloud.delete()).left).toEqual([]);
+});
+
+test.for(['a better credential', "the owner's word", "the owner's word beside a running machine"])(
+  'a credential that is stored after the last machine and finds nothing holds the deletion until %s',
+  async (remedy) => {
+    const cloud = await openEmptied();
+    await cloud.import({ maxMachines: 3 });
+    await cloud.findsNothing();
+    const deleteAgain = () => ((cloud.world.skippedMs += 60_000), cloud.delete().catch(String));
+    await expect.poll(deleteAgain, patient).toMatch(/finds nothing of what it has prepared.*slipway host forget pool\/cloud/);
+    if (remedy.endsWith('machine')) await cloud.addMachine('other-a', { ...cluster, name: 'other', uid: 'other' });
+    if (remedy.endsWith('credential')) await cloud.remove('CleanUpRequest');
+    else await cloud.run((activities) => activities.forgetPoolMachines({ name: 'cloud' }));
+    await expect.poll(deleteAgain, patient).toMatchObject({ left: [] });
+  },
+);
+
+test("a recovered cluster is kept with its backup's parameters, which admit Slipway and count as outdated until the pool changes", async () => {
+  const cloud = await openCloud({ parameters: { sshNetworks: ['198.51.100.0/24'] } });
+  await cloud.write('ListRequest', `more=', "keepsPrepared": true'`);
+  await cloud.write('PrepareRequest', answering({ shared: { firewall: 2 }, mended: ['made the firewall again'] }));
+  await cloud.start();
+  await (await cloud.addMachine(first)).become({ from: '192.0.2.7 50000 10.0.0.2 22' });
+  await cloud.inventory.pools.saveUse('cloud', { cluster, prepared: { apiVersion: PROVISIONER_API_VERSION, kind: 'PrepareAnswer' } });
+  const stored = () => cloud.inventory.pools.findUse('cloud', cluster.uid);
+  await expect.poll(stored, patient).toHaveProperty('prepared.shared.firewall', 2);
+  expect(await stored()).not.toHaveProperty('preparedFor');
+  expect([cloud.world.journal, await cloud.lastPrepareRequest()]).toMatchObject([
+    [{ reason: 'made the firewall again' }],
+    { mayBeOutdated: true, parameters: { sshNetworks: ['198.51.100.0/24', '192.0.2.7/32'] } },
+  ]);
+  await cloud.import({ parameters: { sshNetworks: ['192.0.2.0/24'] } });
+  await expect.poll(stored, patient).toHaveProperty('preparedFor');
+  expect(await cloud.lastPrepareRequest()).not.toHaveProperty('mayBeOutdated');
 });

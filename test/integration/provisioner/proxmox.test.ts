@@ -249,6 +249,26 @@ describe.concurrent('a known machine', () => {
     expect(cloud.listEverything()).toEqual([]);
   });
 
+  test('its deleted seed is a problem with a remedy, until the machine is removed', async (context) => {
+    const { cloud, create, prepare, remove } = await start(context);
+    const a = await create('a');
+    const machines = [{ ...a, role: 'worker' }];
+    expect((await prepare({ machines })).problems).toEqual([]);
+    for (const key of cloud.volumes.keys()) if (key.endsWith('slipway-a.iso')) cloud.volumes.delete(key);
+    expect((await prepare({ machines })).problems).toEqual([expect.stringMatching(/\(a\) cannot start again.*slipway delete machine/)]);
+    await remove(a);
+    expect([(await prepare({ machines })).problems, cloud.listEverything()]).toEqual([[], []]);
+  });
+
+  test("a clean-up at another url than the cluster's says that it has found nothing", async (context) => {
+    const { parameters } = (await start(context)).cloud;
+    const cleanUp = (url: string) => serve(buildRequest('CleanUpRequest', parameters, { shared: { url } }), token);
+    expect([await cleanUp(parameters.url), await cleanUp('https://127.0.0.2')]).toMatchObject([
+      { foundNothing: false },
+      { foundNothing: true },
+    ]);
+  });
+
   test.for(['an order', 'the owner'])('the machine of %s that has got its ID is left alone', async (whose, context) => {
     const { cloud, create, list, power, prepare, remove } = await start(context, range(100));
     const a = await create('a');
