@@ -29,6 +29,7 @@ import { followAnswer, followOthers } from './carry-out.ts';
 import { requestPlan, agreeToLose } from './change-after-plan.ts';
 import { awaitFirstBackup } from '../backup/first-backup.ts';
 import { needsBackups } from '../../domain/backup/wanted-schedule.ts';
+import { hashOfApply } from './show-plan.ts';
 import { planSettling } from './settle-installation.ts';
 import { heedOtherFleets } from '../fleet/other-fleets.ts';
 import { listPlannedHosts } from '../../domain/commands/planned-hosts.ts';
@@ -55,15 +56,14 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
       { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force }, ...describeComing([manifest]) },
       flags,
     );
-    if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {
-      throw otherPlan(`cluster ${desired.name}`, { wanted: flags.plan, now: plan.order?.hash });
-    }
+    const hash = await hashOfApply(session, manifest, plan, inventory);
+    if (flags.plan !== undefined && hash !== flags.plan) throw otherPlan(`cluster ${desired.name}`, { wanted: flags.plan, now: hash });
     if (plan.action === 'change') await heedOtherFleets(session, [desired.name], {});
     const agreement = agreeToLose(plan, flags);
     const settling = await planSettling(session, plan.action === 'create' ? [sealed] : []);
     const changesCluster = hasChanges(plan) || agreement.mayLose !== undefined;
     if (changesCluster || inventory.changes.length > 0) {
-      writeStory(renderPlan(plan, colorsFor(process.stderr), { ...flags, changesInventory: inventory.changes.length > 0 }));
+      writeStory(renderPlan(plan, colorsFor(process.stderr), { ...flags, hash, changesInventory: inventory.changes.length > 0 }));
       const beside = [...inventory.changes, ...settling.changes];
       if (beside.length > 0) writeStory(renderInventoryChanges(beside, colorsFor(process.stderr), flags));
       const confirmed = await confirmOrRefuse({

@@ -4,7 +4,7 @@ import { checkMissingInput, readClusters } from '../change/manifest-input.ts';
 import { onlyClusterFlag, type FileFlags } from '../flags.ts';
 import { outputOption } from '../output.ts';
 import type { PlanFlags } from '../change/show-plan.ts';
-import { writeStory, writeDocument } from '../terminal.ts';
+import { writeDocument } from '../terminal.ts';
 
 /** Loads Temporal's client only after the manifest has been checked, as `apply` does. */
 export function register(command: Command): void {
@@ -31,9 +31,6 @@ export function register(command: Command): void {
         return writeDocument([...texts].join('---\n').trimEnd());
       }
       await checkMissingInput(read);
-      if (manifests.some(({ hosts }) => hosts !== undefined)) {
-        writeStory("An apply first adds the manifest's missing hosts to the inventory.");
-      }
       if (fleet !== undefined) await (await import('../fleet/plan-fleet.ts')).showFleetPlan({ fleet, manifests }, flags);
       else await (await import('../change/show-plan.ts')).showPlan(manifests[0], flags);
       for (const { cluster } of flags.rehearse ? manifests : []) await (await import('../change/rehearse.ts')).rehearse(cluster);

@@ -4,6 +4,7 @@ import { currentCaller } from '../../client/actor.ts';
 import { startSimulatorFor } from '../../client/change/start-simulator.ts';
 import { NotFoundError, onlyFor, UsageError } from '../../client/errors.ts';
 import { fetchFleet, sendToFleet } from '../../client/fleet/ask-fleet.ts';
+import { hashWithPools } from '../../client/hosts/hash-with-pools.ts';
 import { planInventory } from '../../client/hosts/plan-inventory.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
@@ -73,8 +74,9 @@ async function agreeOnPlan(
   const where = `fleet ${fleet.name}`;
   await startSimulatorFor(session, ...manifests.map(({ cluster }) => cluster));
   const plan = await planFleet(session, read, flags);
-  const { members, hash } = plan;
+  const { members } = plan;
   const inventory = await planInventory(session, manifests, source, terminalDialog(), listReplanned(members));
+  const hash = await hashWithPools(session, manifests, { ...plan, ...inventory });
   if (flags.plan !== undefined && hash !== flags.plan) throw otherPlan(where, { wanted: flags.plan, now: hash });
   const settling = await planSettling(session, newClusters(plan));
   if (hash !== undefined || inventory.changes.length > 0) {
@@ -82,7 +84,7 @@ async function agreeOnPlan(
     writeStory(renderFleetPlan(shown, colorsFor(process.stderr), flags));
     const beside = [...inventory.changes, ...settling.changes];
     if (beside.length > 0) writeStory(renderInventoryChanges(beside, colorsFor(process.stderr), flags));
-    const what = hash === undefined ? 'the inventory would change' : `${where} would change`;
+    const what = plan.hash === undefined ? 'the inventory would change' : `${where} would change`;
     if (!(await confirmOrRefuse({ yes: flags.yes, question: 'Apply these changes?', what }))) return undefined;
   }
   await settling.carryOut();

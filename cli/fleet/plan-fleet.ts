@@ -10,7 +10,7 @@ import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { hashOfPlans, type MemberPlan, listNamedHosts } from '../../domain/fleet/fleet-plan.ts';
 import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
-import { inventoryFields, type PlanFlags, showInventory } from '../change/show-plan.ts';
+import { inventoryFields, type PlanFlags, previewWithHosts, showInventory } from '../change/show-plan.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { writeValue, type PlanOutputFlags } from '../output.ts';
 import { renderFleetPlan } from '../render/fleet.ts';
@@ -18,7 +18,8 @@ import { renderPlanNotes } from '../render/plan.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { heedOtherFleets } from './other-fleets.ts';
-import { describeComing, previewInventory } from '../../client/hosts/plan-inventory.ts';
+import { hashWithPools } from '../../client/hosts/hash-with-pools.ts';
+import { describeComing } from '../../client/hosts/plan-inventory.ts';
 
 export type FleetManifests = { readonly fleet: DesiredFleet; readonly manifests: readonly ParsedManifest[] };
 
@@ -110,7 +111,8 @@ export async function showFleetPlan(read: FleetManifests, flags: PlanFlags): Pro
     inventory,
   } = await withTemporal(async (session) => {
     const plan = await planFleet(session, read, flags);
-    return { ...plan, inventory: await previewInventory(session, read.manifests, listReplanned(plan.members)) };
+    const preview = await previewWithHosts(session, read.manifests, listReplanned(plan.members));
+    return { ...plan, inventory: preview, hash: await hashWithPools(session, read.manifests, { ...plan, ...preview }) };
   });
   const { output } = flags;
   const plans = members.map(({ plan }) => plan);

@@ -16,7 +16,9 @@ export function renderError(error: unknown, colors: Colors, { verbose = false }:
   if (error instanceof CliError) {
     const { where, unchanged, evidence, next = [] } = error.facts;
     if (where !== undefined) lines.push(labelled('where:', where, colors));
-    if (unchanged !== undefined) lines.push(labelled('unchanged:', unchanged, colors));
+    // A worker's refusal may say it already.
+    const isSaid = unchanged === 'nothing was changed' && /\b(nothing|no pool) was changed(\.|$)/i.test(messageOf(error));
+    if (unchanged !== undefined && !isSaid) lines.push(labelled('unchanged:', unchanged, colors));
     if (evidence !== undefined) lines.push(colors.dim(indent(printable(evidence), 4)));
     next.forEach((step, index) => lines.push(labelled(index === 0 ? 'next:' : '', asTyped(step), colors)));
   }

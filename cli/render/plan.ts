@@ -20,16 +20,16 @@ export type ShownPlanFlags = PlanOutputFlags & DataLossFlags;
 export function renderPlan(
   plan: ClusterPlan,
   colors: Colors,
-  flags: ShownPlanFlags & { readonly changesInventory?: boolean } = {},
+  flags: ShownPlanFlags & { readonly changesInventory?: boolean; readonly hash?: string | undefined } = {},
 ): string {
   const width = planWidth(flags);
   const changes = plan.changes.map((text) => ({ lead: '  ~ ', text }));
-  const totals = countSteps(plan);
+  const [totals, { hash = plan.order?.hash }] = [countSteps(plan), flags];
   const footer: readonly Paragraph[] = [
     ...(totals.length === 0 ? [] : [{ lead: '  ', text: `In all: ${totals.join(', ')}` }]),
     ...(plan.podTraffic === undefined ? [] : [{ lead: '  ', text: `Pod traffic: ${plan.podTraffic}` }]),
     ...(plan.paidFor === undefined ? [] : [{ lead: '  ', text: `You will pay for: ${plan.paidFor}` }]),
-    ...(plan.order === undefined ? [] : [{ lead: '  ', text: `plan ${plan.order.hash}`, style: 'dim' } as const]),
+    ...(hash === undefined ? [] : [{ lead: '  ', text: `plan ${hash}`, style: 'dim' } as const]),
   ];
   const blocks = [
     wrap([...describeRisks(plan, flags), ...describeWaits(plan, flags)], width),

@@ -56,7 +56,7 @@ export function judgePools(question: PoolQuestion, pools: readonly PlannedPool[]
   const { desired, before, steps } = question;
   const named = [...listDemands(desired).map(({ pool }) => pool), desired.endpoint?.ordered?.pool];
   const used = pools.filter(({ pool }) => named.includes(pool.name));
-  const verdicts = used.map((planned) => judgeLimits(question, planned, hosts));
+  const verdicts = used.map((planned) => judgeLimits(question, planned, hosts, countAtHetzner(pools)));
   const conflicts = used.flatMap(({ pool, stored }) => {
     // A cluster that runs with a contradiction keeps it, because its networks cannot change any more.
     const known = before === undefined || stored === undefined ? [] : listPoolConflicts(before, stored);
@@ -115,10 +115,17 @@ function listLimits({ pool, stored }: PlannedPool, demands: readonly Demand[]): 
   ];
 }
 
+/** Counts the servers that the pools at Hetzner are known to have. A plan does not ask the account, because that takes its token. */
+function countAtHetzner(pools: readonly PlannedPool[]): number {
+  const states = pools.flatMap(({ pool, state }) => (pool.builtIn === 'hetzner' ? (state ?? []) : []));
+  return sum(states.map(({ orders, listing }) => orders.length + (listing?.unknown.length ?? 0)));
+}
+
 function judgeLimits(
   question: PoolQuestion,
   planned: PlannedPool,
   hosts: readonly HostEntry[],
+  atHetzner: number,
 ): Pick<PoolVerdict, 'shortages' | 'warnings'> {
   const { cluster, desired, before, isApply, steps } = question;
   const { name, builtIn } = planned.pool;
@@ -156,7 +163,7 @@ function judgeLimits(
       );
     }
     const servers = Math.max(need, planned.pool.minMachines) + limit.size - room;
-    if (builtIn === 'hetzner' && need > held && servers >= NEW_ACCOUNT_SERVERS && orders.length <= NEW_ACCOUNT_SERVERS) {
+    if (builtIn === 'hetzner' && need > held && servers >= NEW_ACCOUNT_SERVERS && atHetzner <= NEW_ACCOUNT_SERVERS) {
       warnings.push(
         `Hetzner may limit a new account to ${NEW_ACCOUNT_SERVERS} servers. Pool ${name} will have ${servers}, and a rollout needs one more. If your account is new, ask Hetzner for a higher limit`,
       );

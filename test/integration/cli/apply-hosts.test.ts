@@ -46,7 +46,8 @@ async function applyPool(hosts: readonly Written[], ofPool: object, ...flags: re
     infrastructure: 'ssh',
   });
   const path = join(folder, 'all.yaml');
-  await writeFile(path, `${poolManifest(hosts, ofPool)}---\n${cluster}`);
+  const pool = poolManifest(hosts, ofPool);
+  await writeFile(path, `${hosts.length === 0 ? pool.split('---')[0] : pool}---\n${cluster}`);
   return slipwayIn(join(folder, 'home'))(['apply', '-f', path, ...flags]);
 }
 
@@ -103,6 +104,41 @@ test("apply stores a pool's liveness probes after confirmation, encrypted, and r
 
   expect((await apply(hosts, '--yes')).stderr).toContain('The liveness probes of pool racks are removed first');
   expect(await open.inventory.probes.list()).toEqual([]);
+});
+
+/** Returns all that `slipway plan` prints for the manifest of the last apply. */
+async function plan(): Promise<string> {
+  const { stdout, stderr } = await slipwayIn(join(folder, 'home'))(['plan', '-f', join(folder, 'all.yaml')]);
+  return stdout + stderr;
+}
+
+test('a plan names the hosts that the inventory lacks, and says nothing of the others', async () => {
+  const host = await lendHost();
+  const hosts = [{ host, name: 'one', more: { hostKey: host.hostKey.publicKey.trim() } }];
+  await apply(hosts);
+  expect(await plan()).toContain('Hosts that are added to the inventory first: one\n');
+  await apply(hosts, '--yes');
+  expect(await plan()).toMatch(/^Cluster\/demo(?![^]*hosts)/i);
+});
+
+const sized = (size: string) => ({ sshKeySecretRef: undefined, provisioner: { command: 'true', maxMachines: 5, parameters: { size } } });
+
+async function planned(size: string): Promise<string> {
+  await applyPool([], sized(size));
+  return /plan ([\w-]+)\n/.exec(await plan())?.[1] ?? 'none';
+}
+
+test('apply --plan refuses a pool that has changed since the plan, in the manifest or in the store', async () => {
+  const planCluster = { action: 'change', order: { hash: 'of-cluster', steps: [] } };
+  temporal.session = inventorySession(open, { planCluster, tell: async (update) => void told.push(update) });
+  const refused = { stderr: expect.stringContaining('does not match the current plan') };
+  const small = await planned('small');
+  expect(await applyPool([], sized('large'), '--yes', '--plan', small)).toMatchObject(refused);
+  expect([told, await open.inventory.pools.list()]).toEqual([[], []]);
+  expect(await applyPool([], sized('small'), '--yes', '--plan', small)).toMatchObject({ code: 0 });
+  const large = await planned('large');
+  await applyPool([], sized('medium'), '--yes');
+  expect(await applyPool([], sized('large'), '--yes', '--plan', large)).toMatchObject(refused);
 });
 
 test('a host without a known host key is refused with instructions, and nothing is changed', async () => {

@@ -109,6 +109,11 @@ describe('printing an error in the CLI', () => {
     await expect(renderError(error, plain)).toMatchFileSnapshot(golden('error'));
   });
 
+  it('the CLI says only once that nothing was changed', () => {
+    const error = new ConflictError({ what: 'pool prod would lock Slipway out. Nothing was changed.', unchanged: 'nothing was changed' });
+    expect(renderError(error, plain).match(/nothing was changed/gi)).toHaveLength(1);
+  });
+
   it('the CLI shows an error from outside of Slipway as it is', () => {
     expect(renderError(new Error('boom'), plain)).toBe('Error: boom\n');
   });

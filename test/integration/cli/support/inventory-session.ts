@@ -19,7 +19,11 @@ export type InventorySession = TemporalSession & {
  */
 export function inventorySession(
   { run, box }: OpenInventory,
-  { cluster, tell }: { readonly cluster?: ClusterState; readonly tell?: (update: string) => Promise<void> } = {},
+  {
+    cluster,
+    tell,
+    planCluster,
+  }: { readonly planCluster?: object; readonly cluster?: ClusterState; readonly tell?: (update: string) => Promise<void> } = {},
 ): InventorySession {
   const keyIds = ['first'];
   const exported: string[] = [];
@@ -48,7 +52,7 @@ export function inventorySession(
       await tell?.('apply');
       return { operationId: 'demo-apply-1', result: 'unchanged', revision: 2, message: 'cluster demo is as the manifest says' };
     },
-    planCluster: async () => ({ cluster: 'demo', action: 'change', reasons: [], changes: [], steps: [], waiting: [] }),
+    planCluster: async () => ({ cluster: 'demo', action: 'change', reasons: [], changes: [], steps: [], waiting: [], ...planCluster }),
     findFleets: async () => [],
     reportBackups: async () => ({ clusters: 0, findings: [], isKeyExported: exported.includes(keyIds[0] ?? '') }),
     rotateBackupKey: async () => {

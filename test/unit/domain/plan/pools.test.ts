@@ -136,6 +136,13 @@ describe("a cluster's plan", () => {
     expect(judge('hetzner', wide, running('hetzner', wide))).toMatchObject({ conflicts: [], shortages: [], warnings: [] });
   });
 
+  test("does not warn of a new account's limit if Slipway knows of more servers at Hetzner", () => {
+    const [{ desired, pool }, { state }] = [read('hetzner', []), running('hetzner', [], other)];
+    const listing = { at: 0, missing: [], unknown: [{ order: 'stray', id: '1', createdAt: '' }] };
+    const pools = [{ pool: toComingPool(pool) }, { pool: { ...toComingPool(pool), name: 'test' }, state: { ...state, listing } }];
+    expect(judgePools({ cluster, desired, isApply: true, steps: [] }, pools, []).warnings).toEqual([]);
+  });
+
   test('counts the machines of other clusters, and those that a fleet is about to make', () => {
     const shortage = [expect.stringContaining('needs 5 machines, and cluster test takes 5')];
     expect(judge('hetzner', [max(9)], running('hetzner', [max(9)], other)).shortages).toEqual(shortage);
