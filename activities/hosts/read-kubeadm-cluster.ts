@@ -35,7 +35,10 @@ export function readKubeadmCluster(stdout: string): Omit<KubeadmCluster, 'toldBy
   const parts = splitParts(stdout);
   if (!parts.has('end')) return undefined;
   const part = (name: string): string => parts.get(name) ?? '';
+  const { mode } = readConfiguration(part('proxy'), 'config.conf');
   return {
+    // The ConfigMap may have outlived its DaemonSet.
+    ...(part('proxy-pod').trim() !== '' && { proxy: { pod: JSON.parse(part('proxy-pod')), ...(typeof mode === 'string' && { mode }) } }),
     configuration: readConfiguration(part('kubeadm'), 'ClusterConfiguration'),
     kubelet: readConfiguration(part('kubelet'), 'kubelet'),
     nodes: nodeList.parse(JSON.parse(part('nodes'))).items.map(readNode),

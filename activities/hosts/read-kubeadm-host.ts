@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { hash, X509Certificate } from 'node:crypto';
 import { basename } from 'node:path/posix';
+import { parse as parseToml } from 'smol-toml';
 import { defined } from '../../api/defined.ts';
 import { SAFEGUARD_NAMES, type SafeguardName } from '../../api/safeguards.ts';
 import { parseNetworks } from '../../domain/hosts/firewall.ts';
@@ -12,7 +13,7 @@ import { readYaml } from '../../api/read/encryption-rules.ts';
 import { flagsOf, manifestPath } from '../../domain/recovery/adopt-kubeadm/pod-fields.ts';
 import { staticPods } from '../../domain/rollout/template-parts.ts';
 import { readKubelet } from './read-kubelet.ts';
-import type { HostFile, SeenControlPlane, SeenHost } from '../../domain/recovery/adopt-kubeadm/facts.ts';
+import type { HostFile, SeenContainerd, SeenControlPlane, SeenHost } from '../../domain/recovery/adopt-kubeadm/facts.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 
 /** Finds the Node's name in the subject of a kubelet's certificate. */
@@ -64,8 +65,27 @@ export function readKubeadmHost(stdout: string): ReadHost | undefined {
       ...readKubelet(Buffer.from(all('kubelet-command')[0] ?? '', 'base64').toString(), files),
       ...withoutEmpty({ manifests, defaultInterface: all('interface')[0] }),
       ...defined({ node, authority: authority === undefined ? undefined : hashKey(authority), controlPlane }),
+      ...(all('containerd').length > 0 && { containerd: readContainerd(all) }),
     },
     ...defined({ caCertificate: authority?.toString() }),
+  };
+}
+
+function readContainerd(all: (name: string) => readonly string[]): SeenContainerd {
+  const read = (name: string) => {
+    try {
+      return parseToml(Buffer.from(all(name)[0] ?? '', 'base64').toString());
+    } catch {
+      // The parser's error quotes lines of the file, which may have a registry's login.
+      return {};
+    }
+  };
+  return {
+    used: read('containerd'),
+    defaults: read('containerd-defaults'),
+    registries: all('containerd-registry'),
+    unitSettings: all('containerd-unit'),
+    ...(all('container').length > 0 && { isInContainer: true }),
   };
 }
 

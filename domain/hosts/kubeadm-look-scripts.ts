@@ -1,3 +1,4 @@
+import { hostsFolder, ownConfigPath } from './egress-scripts.ts';
 import { firewallFolder } from './firewall-scripts.ts';
 import { issuedCertificates, issuedKubeconfigs } from '../kubeadm/certificate-scripts.ts';
 import { encryptionConfigPath } from '../kubeadm/paths.ts';
@@ -46,6 +47,21 @@ config=$(flag config) folder=$(flag config-dir)
 copy kubelet-config "$config"
 [ ! -d "$folder" ] || find -L "$folder" -type f -name '*.conf' | sort | while IFS= read -r file; do copy kubelet-drop-in "$file"; done`;
 
+/** Prints the configuration of the running containerd beside its defaults, and the registries that have files. Needs `lookAtKubelet`. */
+const lookAtContainerd = `if [ -n "$words" ]; then
+  process=/proc/$(systemctl show --property=MainPID --value containerd 2>/dev/null)
+  words=$(tr '\\0' '\\n' 2>/dev/null <"$process/cmdline" | sed -E 's/^-(c|config)(=|$)/--config\\2/')
+  config=$(flag config)
+  used=$(timeout 20 "$process/exe" --config "\${config:-${ownConfigPath}}" config dump 2>/dev/null)
+  say containerd "$(printf %s "$used" | base64 -w 0)"
+  say containerd-defaults "$(timeout 20 "$process/exe" config default 2>/dev/null | base64 -w 0)"
+  { printf '%s\\n' "$words" | grep -oE '^--(root|state)'; tr '\\0' '\\n' 2>/dev/null <"$process/environ" | grep -iE '^https?_proxy=.' | cut -d = -f 1; } | sed 's/^/containerd-unit=/'
+  for folder in ${hostsFolder} $(printf '%s\\n' "$used" | sed -n 's/^ *config_path = .\\(.*\\).$/\\1/p' | tr : ' '); do
+    find -L "$folder" -mindepth 2 -maxdepth 2 -type f -printf 'containerd-registry=%h\\n' 2>/dev/null
+  done | sort -u
+  ! systemd-detect-virt --quiet --container || say container yes
+fi`;
+
 /**
  * Prints the static Pods that the host's own kubeadm writes from the cluster's configuration. Its dry run writes only to a temporary
  * folder. It gets an empty environment, because it copies proxy variables into the Pods.
@@ -70,7 +86,7 @@ fi`;
 
 /**
  * Prints facts about a kubeadm cluster on a host, one per line as "name=value". Certificates are printed as base64 of
- * their PEM. For private keys only the missing ones are listed. The output has secrets: those in static Pods, and the keys for Secrets of a
+ * their PEM. For private keys only the missing ones are listed. The output has secrets: those in static Pods and containerd's configuration, and the keys for Secrets of a
  * cluster that Slipway has released. Changes nothing.
  */
 export const lookForKubeadmScript = `${printing}
@@ -84,6 +100,7 @@ embedded kubelet /etc/kubernetes/kubelet.conf
 certificate kubelet /var/lib/kubelet/pki/kubelet-client-current.pem
 certificate authority ${pki}/ca.crt
 ${lookAtKubelet}
+${lookAtContainerd}
 for file in /etc/kubernetes/manifests/*; do [ ! -f "$file" ] || copy manifest "$file"; done
 say interface "$(ip -4 route show default 2>/dev/null | sed -n 's/.* dev \\([^ ]*\\).*/\\1/p' | head -n 1)"
 if [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
@@ -132,6 +149,8 @@ command -v kubectl >/dev/null || { echo "it has no kubectl" >&2; exit 1; }
 part nodes; kube get nodes -o json || exit 1
 part kubeadm; kube -n kube-system get configmap kubeadm-config -o json --ignore-not-found || exit 1
 part kubelet; kube -n kube-system get configmap kubelet-config -o json --ignore-not-found || exit 1
+part proxy; kube -n kube-system get configmap kube-proxy -o json --ignore-not-found || exit 1
+part proxy-pod; kube -n kube-system get daemonset kube-proxy -o 'jsonpath={.spec.template}' --ignore-not-found || exit 1
 part workloads; kube get daemonsets,deployments --all-namespaces --no-headers -o 'custom-columns=:.kind,:.metadata.namespace,:.metadata.name,:${images}' || exit 1
 part administrators; kube get clusterrolebinding kubeadm:cluster-admins --ignore-not-found -o name || exit 1
 # A host has etcdctl where somebody has put it there; etcd's own container always has.

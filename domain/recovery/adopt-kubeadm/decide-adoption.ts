@@ -9,7 +9,6 @@ import type { Fields } from '../../../api/generate/generated-forms.ts';
 import { isMap, valueIn } from '../../../api/read/manifest-document.ts';
 import type { ManifestProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
-import { holdsSecret } from '../../../api/validation/hidden.ts';
 import { renderDocuments } from '../../kubeadm/render-documents.ts';
 
 export type KubeadmAdoption = {
@@ -19,7 +18,7 @@ export type KubeadmAdoption = {
   readonly differences: readonly Difference[];
   /** The cluster as Slipway would manage it. Undefined: it could not be described. */
   readonly described?: {
-    /** Has no secret: it refers to `privateFiles` and to variables. */
+    /** Has no secret: it refers to `privateFiles`. */
     readonly manifest: string;
     /** Contents of the files that may be secret, by their paths relative to the manifest. */
     readonly privateFiles: Readonly<Record<string, string>>;
@@ -129,16 +128,11 @@ function settleManifest(documents: readonly Fields[]): SettledManifest | { reado
   }
 }
 
-/** Replaces the secrets among the components' variables by references such as ${APISERVER_HTTPS_PROXY}, because a manifest goes into Git. */
+/** Replaces the content of each entry of `files` by what `showFile` returns, because a manifest goes into Git. */
 function withReferences(value: unknown, showFile: (path: string, content: string) => string, path: readonly string[] = []): unknown {
   if (Array.isArray(value)) return value.map((item) => withReferences(item, showFile, path));
   if (!isMap(value)) return value;
   if (path.at(-1) === 'files') return { ...value, content: showFile(String(value['path']), String(value['content'])) };
-  const { name, value: text } = value;
-  if (path.at(-1) === 'extraEnvs' && typeof name === 'string' && typeof text === 'string' && holdsSecret(name, text)) {
-    const component = path[path.indexOf('clusterConfiguration') + 1];
-    return { ...value, value: `\${${`${component}_${name}`.replaceAll(/\W/g, '_').toUpperCase()}}` };
-  }
   return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withReferences(inner, showFile, [...path, key])]));
 }
 

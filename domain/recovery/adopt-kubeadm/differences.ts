@@ -1,10 +1,12 @@
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { ADD_ENDPOINT, isReachedAtMachine } from '../../../api/own-endpoint.ts';
+import { valueIn } from '../../../api/read/manifest-document.ts';
 import type { ManifestProblem } from '../../../api/read/manifest-problem.ts';
 import { findEncryptionFile, storageArguments } from '../../kubeadm/storage-arguments.ts';
 import { canonicalHash } from '../../rollout/canonical-hash.ts';
 import { examined, type KubeadmCluster, type KubeadmHost } from './facts.ts';
 import type { Obstacle } from './obstacles.ts';
+import { containerOf, flagsOf, listAt } from './pod-fields.ts';
 import type { Loss } from './settings.ts';
 import type { NodeGroup } from './worker-groups.ts';
 
@@ -51,12 +53,44 @@ function* findLosses(cluster: KubeadmCluster, hosts: readonly KubeadmHost[], { o
     };
   }
   for (const { losses } of owners.values()) yield* losses;
+  yield* findProxyLosses(cluster);
   const isHeld = examined(hosts).some(({ controlPlane }) => controlPlane?.holdsEndpoint);
   if (isHeld && desired?.endpoint !== undefined && desired.endpoint.onControlPlanes === undefined && !servesEndpoint(cluster, desired)) {
     yield {
       message:
         "a control plane holds the endpoint's address, and nothing in the manifest would: the endpoint would end with these Machines",
       next: 'Run kube-vip as the same static Pod on each control plane, or move the endpoint (docs/endpoint.md) before you replace one.',
+    };
+  }
+}
+
+const namesIn = (root: unknown, ...path: string[]): string[] => listAt(root, ...path).map(({ name }) => String(name));
+const keysIn = (root: unknown, ...path: string[]): string[] => Object.keys(valueIn(root, path) ?? {});
+const beyond = (kind: string, found: Iterable<string>, ...usual: string[]) =>
+  [...found].flatMap((name) => (usual.includes(name) ? [] : kind + name));
+
+/** An upgrade keeps kube-proxy's ConfigMap, but kubeadm writes its DaemonSet anew. */
+function* findProxyLosses({ proxy }: KubeadmCluster): Iterable<Loss> {
+  if (proxy?.mode === 'ipvs') {
+    yield {
+      message: 'kube-proxy runs in mode ipvs, whose kernel modules Slipway neither checks nor loads on new Machines',
+      next: 'Change the mode to nftables or iptables, or later load the modules with preKubeadmCommands. Upgrades keep ConfigMap kube-system/kube-proxy, with strictARP.',
+    };
+  }
+  const pod = proxy?.pod;
+  const own = [
+    ...beyond('--', flagsOf(pod).keys(), 'config', 'hostname-override'),
+    ...beyond('variable ', namesIn(containerOf(pod), 'env'), 'NODE_NAME'),
+    ...beyond('resource ', keysIn(containerOf(pod), 'resources')),
+    ...beyond('container ', [...namesIn(pod, 'spec', 'initContainers'), ...namesIn(pod, 'spec', 'containers')], 'kube-proxy'),
+    ...beyond('volume ', namesIn(pod, 'spec', 'volumes'), 'kube-proxy', 'xtables-lock', 'lib-modules'),
+    ...beyond('nodeSelector ', keysIn(pod, 'spec', 'nodeSelector'), 'kubernetes.io/os'),
+    ...keysIn(pod, 'spec', 'affinity'),
+  ];
+  if (own.length > 0) {
+    yield {
+      message: `DaemonSet kube-proxy has ${own.join(', ')}, which an upgrade would remove`,
+      next: 'Move settings into ConfigMap kube-system/kube-proxy. If the cluster is to run without kube-proxy, delete the DaemonSet.',
     };
   }
 }

@@ -43,6 +43,8 @@ export type SeenHost = {
   /** Flags of the running kubelet, or those in the files of its service if it does not run. */
   readonly kubeletFlags: Flags;
   readonly kubelet?: SeenKubelet;
+  /** Undefined: no kubelet runs. */
+  readonly containerd?: SeenContainerd;
   /** The files in the folder of static Pods. */
   readonly manifests?: readonly HostFile[];
   /** The files at the paths that static Pods and the kubelet use. Undefined: they were not read. */
@@ -71,6 +73,18 @@ export type SeenKubelet = {
   readonly unitSettings?: readonly string[];
   /** Flags that the service's files have and the running kubelet lacks. */
   readonly idleFlags?: readonly string[];
+};
+
+export type SeenContainerd = {
+  /** The configuration of the running containerd, with its imports. Empty: containerd has not printed it. */
+  readonly used: Fields;
+  /** What the same program uses without a configuration. */
+  readonly defaults: Fields;
+  /** Folders with a registry's hosts.toml or certificates. */
+  readonly registries?: readonly string[];
+  /** Flags and proxy variables of its service, without values. */
+  readonly unitSettings?: readonly string[];
+  readonly isInContainer?: true;
 };
 
 /** Returns the hosts that could be examined, each with what was found on it. */
@@ -115,6 +129,8 @@ export type KubeadmCluster = {
   readonly configuration: Readonly<Record<string, unknown>>;
   /** KubeletConfiguration for new Nodes. */
   readonly kubelet: Readonly<Record<string, unknown>>;
+  /** The mode in kube-proxy's ConfigMap, and the Pod template of its DaemonSet. */
+  readonly proxy?: { readonly mode?: string; readonly pod?: unknown };
   readonly nodes: readonly KubeadmNode[];
   /** Members of etcd. Empty if etcd does not run on the control planes. */
   readonly members: readonly EtcdMember[];

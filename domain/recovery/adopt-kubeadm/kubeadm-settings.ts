@@ -4,9 +4,11 @@ import { parseDuration } from '../../../api/validation/durations.ts';
 import { withoutEmpty } from '../../../api/generate/without-empty.ts';
 import type { HostAndPort } from '../../network/reach.ts';
 import { partOf } from './endpoint.ts';
+import type { KubeadmCluster } from './facts.ts';
 import type { StaticPod } from '../../rollout/template-parts.ts';
 import { listAt } from './pod-fields.ts';
 import { ofKind, type Setting } from './settings.ts';
+import { isPlainVariable, isSecretFlag } from './static-pods.ts';
 
 const dayMs = 24 * 60 * 60 * 1000;
 
@@ -50,12 +52,19 @@ const saidElsewhere = [
   'proxy',
 ];
 
-/** Returns a ClusterConfiguration with the arguments, variables and volumes that only the static Pods had. They replace those of the same name. */
+/**
+ * Returns a ClusterConfiguration with the arguments, variables and volumes that only the static Pods had. They replace those of the same
+ * name. Leaves out what may be secret, because Slipway records this configuration in clear text; `staticPodSettings` makes patches of it.
+ */
 export function withPodSettings(configuration: Fields, settings: readonly Setting[]): Fields {
   const extend = (pod: StaticPod, part: Fields): Fields => {
     const lists = (['extraArgs', 'extraEnvs', 'extraVolumes'] as const).map((kind) => {
       const own = ofKind(settings, kind).flatMap((setting) => (setting.pod === pod ? setting.value : []));
-      return [kind, [...listAt(toComponent(part), kind).filter(({ name }) => !own.some((item) => item['name'] === name)), ...own]];
+      const given = listAt(toComponent(part), kind);
+      const secret = given.filter((item) =>
+        kind === 'extraEnvs' ? !isPlainVariable(item) : kind === 'extraArgs' && isSecretFlag(String(item['name']), String(item['value'])),
+      );
+      return [kind, [...given.filter(({ name }) => ![...own, ...secret].some((item) => item['name'] === name)), ...own]];
     });
     return { ...part, ...Object.fromEntries(lists) };
   };
@@ -68,10 +77,11 @@ export function withPodSettings(configuration: Fields, settings: readonly Settin
   };
 }
 
-/** Returns the add-ons that kubeadm must not install. */
-export function skippedAddons(configuration: Fields): readonly string[] {
+/** Returns the add-ons that kubeadm must not install: those that it has never installed, and a kube-proxy that the owner has deleted. */
+export function skippedAddons({ configuration, workloads }: KubeadmCluster): readonly string[] {
+  const hasProxy = workloads.some(({ namespace, name }) => namespace === 'kube-system' && name === 'kube-proxy');
   const isDisabled = (name: string): boolean => partOf(configuration, name)['disabled'] === true;
-  return [...(isDisabled('dns') ? ['addon/coredns'] : []), ...(isDisabled('proxy') ? ['addon/kube-proxy'] : [])];
+  return [...(isDisabled('dns') ? ['addon/coredns'] : []), ...(isDisabled('proxy') || !hasProxy ? ['addon/kube-proxy'] : [])];
 }
 
 function toApiServer(apiServer: Fields, { host }: HostAndPort): Fields {

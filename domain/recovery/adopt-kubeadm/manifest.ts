@@ -1,3 +1,4 @@
+import { KUBE_PROXY_MODE_ANNOTATION } from '../../../api/annotations.ts';
 import { defined } from '../../../api/defined.ts';
 import type { Fields } from '../../../api/generate/generated-forms.ts';
 import { apiVersionOf, KINDS, type Kind } from '../../../api/kinds.ts';
@@ -54,7 +55,7 @@ export function describeCluster(
         controlPlaneRef: refer('KubeadmControlPlane', controlPlaneName),
         infrastructureRef: refer('SSHCluster', name),
       },
-      { [NETWORK_ADDON_ANNOTATION]: 'provided' },
+      { [NETWORK_ADDON_ANNOTATION]: 'provided', ...(cluster.proxy?.mode === 'nftables' && { [KUBE_PROXY_MODE_ANNOTATION]: 'nftables' }) },
     ),
     // Omits the endpoint if it is the address of the only control-plane Machine.
     make(
@@ -70,7 +71,7 @@ export function describeCluster(
       kubeadmConfigSpec: withoutEmpty({
         clusterConfiguration: toManifestSettings(withPodSettings(configuration, controlPlane.settings), endpoint),
         files: toFiles(controlPlane),
-        initConfiguration: withoutEmpty({ ...withoutEmpty(registration), skipPhases: skippedAddons(configuration), patches }),
+        initConfiguration: withoutEmpty({ ...withoutEmpty(registration), skipPhases: skippedAddons(cluster), patches }),
         joinConfiguration: withoutEmpty({ ...registration, patches }),
       }),
     }),

@@ -56,7 +56,9 @@ function comparePod(name: StaticPod, running: unknown, { controlPlane }: SeenHos
   }
   const [variables, volumes] = [plainVariables(name, wanted, running), plainVolumes(name, wanted, running)];
   const expressed = [...variables, ...volumes].flatMap((setting) => ('pod' in setting ? setting.value.map((item) => item['name']) : []));
-  const patch = findPatch(comparable(wanted, expressed), comparable(running, expressed));
+  // The manifest's clusterConfiguration lacks the variables that may be secret, so the patch must bring them.
+  const secret = listAt(containerOf(wanted), 'env').flatMap((variable) => (isPlainVariable(variable) ? [] : [variable['name']]));
+  const patch = findPatch(comparable(wanted, expressed, secret), comparable(running, expressed));
   return [
     ...compareFlags(name, wanted, running),
     ...compareImages(name, wanted, running),
@@ -69,10 +71,18 @@ function comparePod(name: StaticPod, running: unknown, { controlPlane }: SeenHos
 /** Flags of etcd that depend on the member's name and on the members that existed when it joined. */
 const ofMember = ['name', 'initial-cluster', 'initial-cluster-state'];
 
+export const isSecretFlag = (flag: string, value: string): boolean =>
+  holdsSecret(flag, value) || (/pass|key$/.test(flag) && !value.startsWith('/'));
+
+/** True if a variable is known to hold no secret. All others go into the patch, which is stored encrypted. */
+export const isPlainVariable = ({ name, value }: Fields): boolean =>
+  typeof name === 'string' && typeof value === 'string' && /^(GO[A-Z]+|TZ|(https?|no)_proxy)$/i.test(name) && !holdsSecret(name, value);
+
 function compareFlags(pod: StaticPod, wanted: unknown, running: unknown): readonly Setting[] {
   const [before, after] = [flagsOf(wanted), flagsOf(running)];
+  const isSecret = (flag: string): boolean => (after.get(flag) ?? []).some((value) => isSecretFlag(flag, value));
   const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
-    (flag) => !isSameJson(before.get(flag), after.get(flag)) && !(pod === 'etcd' && ofMember.includes(flag)),
+    (flag) => (isSecret(flag) || !isSameJson(before.get(flag), after.get(flag))) && !(pod === 'etcd' && ofMember.includes(flag)),
   );
   return changed.map((flag): Setting => {
     const [name, values] = [`${pod} --${flag}`, after.get(flag)];
@@ -80,7 +90,7 @@ function compareFlags(pod: StaticPod, wanted: unknown, running: unknown): readon
       const next = 'Give the static Pod that flag with the value that you want, or take it out of ConfigMap kube-system/kubeadm-config.';
       return lost(name, 'is not set, but kubeadm would set it', next);
     }
-    if (!values.some((value) => holdsSecret(flag, value) || (/pass|key$/.test(flag) && !value.startsWith('/')))) {
+    if (!isSecret(flag)) {
       return { kind: 'extraArgs', name, pod, value: values.map((value) => ({ name: flag, value })) };
     }
     // Slipway records arguments in clear text, and files encrypted.
@@ -101,13 +111,10 @@ function compareImages(pod: StaticPod, wanted: unknown, running: unknown): reado
 const added = (before: readonly Fields[], after: readonly Fields[]): readonly Fields[] =>
   after.filter((item) => !before.some((known) => isSameJson(known, item)));
 
-/** Returns the variables that are known to hold no secret. All others go into the patch, which is stored encrypted. */
 function plainVariables(pod: StaticPod, wanted: unknown, running: unknown): readonly Setting[] {
-  return added(listAt(containerOf(wanted), 'env'), listAt(containerOf(running), 'env')).flatMap(({ name, value }): readonly Setting[] =>
-    typeof name === 'string' && typeof value === 'string' && /^(GO[A-Z]+|TZ|(https?|no)_proxy)$/i.test(name) && !holdsSecret(name, value)
-      ? [{ kind: 'extraEnvs', name: `${pod} variable ${name}`, pod, value: [{ name, value }] }]
-      : [],
-  );
+  return added(listAt(containerOf(wanted), 'env'), listAt(containerOf(running), 'env'))
+    .filter(isPlainVariable)
+    .map(({ name, value }) => ({ kind: 'extraEnvs', name: `${pod} variable ${String(name)}`, pod, value: [{ name, value }] }));
 }
 
 /** Returns the volumes that `extraVolumes` can express: a host's path with one plain mount. etcd has no such field. */
@@ -135,7 +142,7 @@ const isOfSystem = (path: unknown): boolean =>
   path !== '/etc/kubernetes/pki' && KUBEADM_MOUNTS['kube-apiserver'].some((own) => own === path);
 
 /** Returns a Pod without the parts that are compared separately, and without the variables and volumes named in `expressed`. */
-function comparable(pod: unknown, expressed: readonly unknown[]): Fields {
+function comparable(pod: unknown, expressed: readonly unknown[], withoutVariables: readonly unknown[] = []): Fields {
   const volumes = listAt(pod, 'spec', 'volumes');
   const ofSystem = volumes.filter((volume) => isOfSystem(valueIn(volume, ['hostPath', 'path']))).map(({ name }) => name);
   const rest = (items: readonly Fields[]) => items.filter(({ name }) => ![...expressed, ...ofSystem].includes(name));
@@ -148,7 +155,7 @@ function comparable(pod: unknown, expressed: readonly unknown[]): Fields {
   const own = {
     ...container,
     startupProbe: { ...probe, ...timing },
-    env: rest(listAt(main, 'env')),
+    env: rest(listAt(main, 'env')).filter(({ name }) => !withoutVariables.includes(name)),
     volumeMounts: rest(listAt(main, 'volumeMounts')),
   };
   const annotations = Object.entries(isMap(metadata?.['annotations']) ? metadata['annotations'] : {});

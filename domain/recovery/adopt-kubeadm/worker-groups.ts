@@ -3,6 +3,7 @@ import { SAFEGUARD_NAMES } from '../../../api/safeguards.ts';
 import type { Taint } from '../../../api/taint.ts';
 import { checkNodeLabels } from '../../../api/validation/labels.ts';
 import { encryptionConfigPath } from '../../kubeadm/paths.ts';
+import { containerdSettings } from './containerd-settings.ts';
 import { examined, type KubeadmCluster, type KubeadmHost, type KubeadmNode } from './facts.ts';
 import { fileSettings, findUsedPaths } from './host-files.ts';
 import { kubeletSettings, valuesOf } from './kubelet-settings.ts';
@@ -42,6 +43,7 @@ export function describeGroup(nodes: readonly KubeadmNode[], cluster: KubeadmClu
     const failureDomain = hosts.find(({ name }) => name === host?.name)?.failureDomain;
     return [
       ...kubelet,
+      ...(host?.containerd !== undefined && node.runtime.startsWith('containerd://') ? containerdSettings(host.containerd) : []),
       ...labelSettings(node, { failureDomain, hasCloud: host?.kubeletFlags['cloud-provider'] === 'external' }),
       ...lastingTaints(node)
         .filter((taint) => !taints.some(isLike(taint)))

@@ -6,6 +6,7 @@ import { knownReleases } from '../../../api/kubernetes-releases.mjs';
 import { nodeImage } from '../../../api/versions.mjs';
 import { lookForKubeadmScript } from '../../../domain/hosts/kubeadm-look-scripts.ts';
 import { renderDocuments } from '../../../domain/kubeadm/render-documents.ts';
+import { containerdSettings } from '../../../domain/recovery/adopt-kubeadm/containerd-settings.ts';
 import { withPodSettings } from '../../../domain/recovery/adopt-kubeadm/kubeadm-settings.ts';
 import { kubeletSettings } from '../../../domain/recovery/adopt-kubeadm/kubelet-settings.ts';
 import { ofKind } from '../../../domain/recovery/adopt-kubeadm/settings.ts';
@@ -51,6 +52,38 @@ ${lookForKubeadmScript}`;
     const seen = inspect(configuration);
     expect([seen.manifests?.length, seen.kubelet?.configuration?.['kind']]).toEqual([4, 'KubeletConfiguration']);
     expect([...staticPodSettings(seen), ...kubeletSettings({ configuration, kubelet: {} }, seen)]).toEqual([]);
+  });
+
+  /** Starts the image's containerd with a configuration, and returns the names of the settings that stop an adoption. */
+  function compareContainerd(configure: string): readonly string[] {
+    const after = `${configure}
+containerd >/dev/null 2>&1 &
+printf '#!/bin/sh\\necho %s\\n' $! >"$(command -v systemctl)"; printf '#!/bin/sh\\n' >"$(command -v systemd-detect-virt)"; sleep 1`;
+    return containerdSettings(inspect(configuration, { after }).containerd ?? { used: {}, defaults: {} }).map(({ name }) => name);
+  }
+  const config = '/etc/containerd/config.toml';
+  const cri = 'plugins."io.containerd.grpc.v1.cri"';
+
+  test.for([
+    ["Slipway's", ''],
+    ['the default', `containerd config default | sed 's/SystemdCgroup = false/SystemdCgroup = true/' >${config}`],
+    ["Debian's", write(config, `version = 2\n[${cri}.cni]\nbin_dir = "/usr/lib/cni"\n`)],
+    ['no', `rm ${config}`],
+  ] as const)('containerd with %s configuration has no setting to take over', ([, configure]) => {
+    expect(compareContainerd(configure)).toEqual([]);
+  });
+
+  test("containerd's own settings are named, also those of an imported file", () => {
+    const configure = `mkdir -p /etc/containerd/certs.d/docker.io; touch /etc/containerd/certs.d/docker.io/hosts.toml
+export HTTPS_PROXY=http://127.0.0.1:1
+${write(config, 'version = 2\nroot = "/tmp/data"\nimports = ["/tmp/own.toml"]\n')}
+${write('/tmp/own.toml', `version = 2\n[${cri}.containerd.runtimes.nvidia]\nruntime_type = "io.containerd.runc.v2"\n`)}`;
+    expect(compareContainerd(configure)).toEqual([
+      'containerd setting root',
+      expect.stringMatching(/runtimes.nvidia$/),
+      'folder /etc/containerd/certs.d/docker.io',
+      "containerd's HTTPS_PROXY",
+    ]);
   });
 
   test('from the adopted arguments and patches, kubeadm writes the static Pods that were changed by hand', () => {

@@ -161,6 +161,8 @@ const parts = {
   nodes: JSON.stringify({ items: [node] }, undefined, 4),
   kubeadm: JSON.stringify({ data: { ClusterConfiguration: 'clusterName: lab\nnetworking:\n  podSubnet: 10.244.0.0/16\n' } }, undefined, 4),
   kubelet: JSON.stringify({ data: { kubelet: 'maxPods: 250\n' } }),
+  proxy: JSON.stringify({ data: { 'config.conf': 'mode: ipvs\n' } }),
+  'proxy-pod': '{"spec":{}}',
   workloads: 'DaemonSet    kube-system   kube-proxy   registry.k8s.io/kube-proxy:v1.34.4\nDeployment   shop   web   nginx:1.29,envoy:v1\n',
   administrators: 'clusterrolebinding.rbac.authorization.k8s.io/kubeadm:cluster-admins',
   members:
@@ -179,6 +181,7 @@ test('inspecting a kubeadm cluster reads its configuration, Nodes and etcd membe
   expect(readKubeadmCluster(print(parts))).toEqual({
     configuration: { clusterName: 'lab', networking: { podSubnet: '10.244.0.0/16' } },
     kubelet: { maxPods: 250 },
+    proxy: { mode: 'ipvs', pod: { spec: {} } },
     nodes: [
       {
         name: 'node-1',

@@ -1,6 +1,5 @@
 import pc from 'picocolors';
 import { describe, expect, test } from 'vitest';
-import { parseFiles } from '../../../../../api/read/parse-files.ts';
 import { renderKubeadmReport } from '../../../../../cli/adopt/render-report.ts';
 import { decideAdoption, nameOf } from '../../../../../domain/recovery/adopt-kubeadm/decide-adoption.ts';
 import type { KubeadmFacts } from '../../../../../domain/recovery/adopt-kubeadm/facts.ts';
@@ -112,20 +111,6 @@ describe("the adoption of a kubeadm cluster's settings", () => {
       },
     });
     expect(differences).toEqual([]);
-  });
-
-  test("the manifest refers to a variable for a component's secret, and then describes the adopted cluster", async () => {
-    const proxy = 'http://ann:canary@proxy.example:3128';
-    const extraEnvs = [
-      { name: 'HTTPS_PROXY', value: proxy },
-      { name: 'GOGC', value: '50' },
-    ];
-    const { manifest, desired } = described(withSettings({ apiServer: { extraEnvs } }));
-    expect(manifest).not.toContain('canary');
-    const read = await parseFiles([{ text: manifest, source: 'lab.yaml' }], async () => [], {
-      readReference: (reference) => ('variable' in reference && reference.variable === 'APISERVER_HTTPS_PROXY' ? proxy : ''),
-    });
-    expect(read.ok && read.manifests[0]?.cluster).toEqual(desired);
   });
 
   test('an adoption leaves out only those kubeadm settings that a manifest refuses, and names them', () => {

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { parseFiles } from '../../../../../api/read/parse-files.ts';
+import { mapSecrets } from '../../../../../api/secrets/map-secrets.ts';
 import { adoptedMachines } from '../../../../../domain/recovery/adopt-kubeadm/adopted-machines.ts';
 import { decideAdoption } from '../../../../../domain/recovery/adopt-kubeadm/decide-adoption.ts';
-import type { KubeadmFacts, KubeadmNode, SeenHost } from '../../../../../domain/recovery/adopt-kubeadm/facts.ts';
+import type { KubeadmFacts, KubeadmNode, SeenContainerd, SeenHost } from '../../../../../domain/recovery/adopt-kubeadm/facts.ts';
 import { reportAdoption } from '../../../../../domain/recovery/adopt-kubeadm/report.ts';
-import { sampleCluster, sampleFacts, sampleNode, withNodes, withSettings } from './sample-cluster.ts';
+import { sampleCluster, sampleFacts, sampleNode, withCluster, withNodes, withSettings } from './sample-cluster.ts';
 
 const decide = (facts: KubeadmFacts, accept: readonly string[] = []) =>
   decideAdoption(facts, { name: 'lab', versions: ['v1.34.4'], accept });
@@ -74,6 +75,27 @@ const kubeVips = (env: (number: number) => object) =>
 const labelled = (labels: KubeadmNode['labels']) => withNodes(sampleNode(4, { labels }), sampleNode(5, { labels }));
 const onControlPlanes = (change: Partial<SeenHost>) => onHosts(({ controlPlane }) => (controlPlane ? change : {}));
 
+/** Returns a cluster whose API servers have these settings because kubeadm's configuration has them. */
+function configured(apiServer: object, change: Pod): KubeadmFacts {
+  const written = pod('kube-apiserver', change);
+  return onHosts(
+    ({ controlPlane }) =>
+      controlPlane === undefined
+        ? {}
+        : {
+            manifests: [manifest('kube-apiserver.yaml', written)],
+            controlPlane: { ...controlPlane, rendered: { 'kube-apiserver': written } },
+          },
+    withSettings({ apiServer }),
+  );
+}
+
+const cri = 'io.containerd.grpc.v1.cri';
+const defaults = { root: '/var/lib/containerd', plugins: { [cri]: { containerd: { snapshotter: 'overlayfs' } } } };
+const withContainerd = (change: Partial<SeenContainerd>) => onControlPlanes({ containerd: { defaults, used: defaults, ...change } });
+const withCri = (settings: object) => withContainerd({ used: { plugins: { [cri]: settings } } });
+const withProxyPod = (change: Pod) => withCluster({ proxy: { pod: pod('kube-proxy', { flags: [], ...change }) } });
+
 test.for<readonly [string, KubeadmFacts, RegExp]>([
   ['a changed flag', apiServers(() => ({ flags: ['--profiling=false'] })), /name: profiling\s+value: "false"/],
   ['a flag with a secret', withFlag(() => '--tracing-config-file=https://ann:canary@id.example'), /\$\{file:.*tracing-config-file\+json/],
@@ -112,6 +134,12 @@ test.for<readonly [string, KubeadmFacts, RegExp]>([
       files: [{ path: '/etc/own.conf', content: 'nameserver 10.1.1.1\n' }],
     })),
     /path: \/etc\/own.conf[^]*resolvConf: \/etc\/own.conf/,
+  ],
+  ["kube-proxy's mode nftables", withCluster({ proxy: { mode: 'nftables' } }), /slipway.dev\/kube-proxy-mode: nftables/],
+  [
+    'the lack of kube-proxy',
+    withCluster({ workloads: sampleCluster.workloads.filter(({ name }) => name !== 'kube-proxy') }),
+    /skipPhases:\s+- addon\/kube-proxy/,
   ],
   ['a role', labelled({ 'node-role.kubernetes.io/gpu': '' }), /labels:\s+node-role.kubernetes.io\/gpu: ""/],
   ['a zone', labelled({ 'topology.kubernetes.io/zone': 'a' }), /value: topology.kubernetes.io\/zone=a/],
@@ -167,6 +195,16 @@ test.for<readonly [string, KubeadmFacts, RegExp]>([
     /file \/opt\/cred\/ecr/,
   ],
   ["the kubelet's service", onControlPlanes({ kubelet: { unitSettings: ['LimitNOFILE in /own.conf'] } }), /LimitNOFILE in \/own.conf/],
+  ["containerd's folder", withContainerd({ used: { root: '/data' } }), /containerd setting root on node-1, node-2, node-3/],
+  ['a snapshotter', withCri({ containerd: { snapshotter: 'zfs' } }), /containerd setting .*snapshotter/],
+  ['a further runtime', withCri({ containerd: { runtimes: { nvidia: { options: { BinaryName: '/n' } } } } }), /runtimes.nvidia on/],
+  ["a registry's login", withCri({ registry: { configs: { 'r.example': { auth: { password: 'canary' } } } } }), /configs.r.example on/],
+  ["a registry's hosts.toml", withContainerd({ registries: ['/etc/containerd/certs.d/docker.io'] }), /certs.d\/docker.io/],
+  ["containerd's proxy", withContainerd({ unitSettings: ['HTTPS_PROXY'] }), /containerd's HTTPS_PROXY/],
+  ['a containerd that shows no configuration', withContainerd({ used: {} }), /containerd .* cannot be compared/],
+  ["kube-proxy's mode ipvs", withCluster({ proxy: { mode: 'ipvs' } }), /kube-proxy runs in mode ipvs/],
+  ['a flag of kube-proxy', withProxyPod({ flags: ['--v=4'] }), /DaemonSet kube-proxy has --v/],
+  ['a kube-proxy that is kept off the Nodes', withProxyPod({ spec: { nodeSelector: { off: 'true' } } }), /has nodeSelector off/],
   ['a provider ID', onControlPlanes({ kubeletFlags: { 'provider-id': 'own://1' } }), /--provider-id/],
   ['a label of Kubernetes', labelled({ 'kubernetes.io/role': 'edge' }), /label kubernetes.io\/role=edge/],
   ['a removed label', withNodes(sampleNode(1, { labels: {} })), /exclude-from-external-load-balancers on node-1 is not set/],
@@ -174,8 +212,29 @@ test.for<readonly [string, KubeadmFacts, RegExp]>([
 ])('%s is named, and stops the adoption until the user accepts it', ([, facts, expected]) => {
   const { action, reasons, differences } = decide(facts);
   expect([action, differences[0]?.message]).toEqual(['refuse', expect.stringMatching(expected)]);
+  expect(JSON.stringify(differences)).not.toContain('canary');
   const ids = /--accept (\S+)/.exec(reasons[0]?.next ?? '')?.[1]?.split(',') ?? [];
   expect([decide(facts, ids.slice(1)).action, decide(facts, ids).action]).toEqual(['refuse', 'adopt']);
+});
+
+const variables = [
+  { name: 'GOGC', value: '50' },
+  { name: 'KMS_PIN', value: 'canary' },
+  { name: 'HTTPS_PROXY', value: 'http://ann:canary@proxy.example:3128' },
+];
+
+test.for<readonly [string, KubeadmFacts]>([
+  ['a variable', configured({ extraEnvs: variables }, { container: { env: variables } })],
+  ['an argument', configured({ extraArgs: [{ name: 'own-token', value: 'canary' }] }, { flags: ['--own-token=canary'] })],
+])("%s of kubeadm's configuration that may be secret reaches new Machines only in an encrypted patch", ([, facts]) => {
+  const adoption = decide(facts);
+  const { desired = expect.unreachable(), privateFiles } = adoption.described ?? {};
+  const stored = mapSecrets(desired, () => ({ ref: 'encrypted' }));
+  expect(JSON.stringify([stored, reportAdoption(facts, { name: 'lab', adoption })])).not.toContain('canary');
+  expect([adoption.action, Object.entries(privateFiles ?? {})]).toEqual([
+    'adopt',
+    [[expect.stringContaining('adopted-patches/kube-apiserver'), expect.stringContaining('canary')]],
+  ]);
 });
 
 test("the user cannot accept the loss of the keys that encrypt the cluster's Secrets", () => {
