@@ -19,7 +19,14 @@ import { PoolInUseError } from '../hosts/pool-errors.ts';
 import { discardHost, removeUnknown } from '../hosts/order-hosts.ts';
 import { forgetMachines, refuseBlindPool } from '../hosts/see-machines.ts';
 import { admitReinstalled, giveUpReinstall, runReinstall } from '../hosts/reinstall-host.ts';
-import { projectHosts, withComingHosts, type ComingHost, type HostTurn, type ProjectedHosts } from '../../domain/plan/project-hosts.ts';
+import {
+  projectHosts,
+  withComingHosts,
+  type ComingHost,
+  type HostTurn,
+  type ProjectedHosts,
+  type ProjectOptions,
+} from '../../domain/plan/project-hosts.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { defined } from '../../api/defined.ts';
 import { hostTarget } from '../hosts/host-target.ts';
@@ -52,16 +59,19 @@ export function createInventoryActivities(deps: {
     },
 
     /** Predicts the hosts of a plan's new Machines. `reserved` names the hosts of the cluster's load balancer. */
-    async previewHosts(request: {
-      readonly cluster: ClusterIdentity;
-      readonly turns: readonly HostTurn[];
-      readonly comingHosts: readonly ComingHost[];
-      readonly reserved: readonly string[];
-      readonly pods?: PodsToPreview;
-    }): Promise<ProjectedHosts & PodPreview> {
+    async previewHosts(
+      request: {
+        readonly cluster: ClusterIdentity;
+        readonly turns: readonly HostTurn[];
+        readonly comingHosts: readonly ComingHost[];
+        readonly reserved: readonly string[];
+        readonly pods?: PodsToPreview;
+      } & ProjectOptions,
+    ): Promise<ProjectedHosts & PodPreview> {
       const { cluster, turns, comingHosts, reserved, pods } = request;
       const entries = withComingHosts(await inventory.list(), comingHosts).filter(({ host }) => !reserved.includes(host.name));
-      const projected = projectHosts(cluster, turns, entries, pods?.traffic);
+      const orderingPools = [...(request.orderingPools ?? []), ...(await inventory.pools.list(cluster)).map(({ name }) => name)];
+      const projected = projectHosts(cluster, turns, entries, pods?.traffic, { ...request, orderingPools });
       const hosts = turns.flatMap(({ taking }) =>
         taking.map(({ machine }) => entries.find(({ host }) => host.name === projected.hosts[machine])?.host),
       );

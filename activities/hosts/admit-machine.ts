@@ -1,7 +1,9 @@
 import { defined } from '../../api/defined.ts';
 import type { JumpLogin, ProvisionedPool } from '../../api/host-pool.ts';
 import { findBastion, isBastion, nodeLabelsOf, type Order } from '../../domain/hosts/order.ts';
+import { findObstacles } from '../../domain/hosts/choose-hosts.ts';
 import type { Host } from '../../domain/hosts/host.ts';
+import type { HostFinding } from '../../domain/hosts/host-finding.ts';
 import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import { addHost } from './add-host.ts';
 import { replaceFirstHostKey } from './first-contact.ts';
@@ -70,9 +72,24 @@ export async function admitMachine(
     now,
   });
   if ('refused' in added) return { outcome: 'notYet', reason: added.refused.what };
-  const failures = (added.host.findings ?? []).filter(({ severity }) => severity === 'failure');
+  const failures = [
+    ...(added.host.findings ?? []).filter(({ severity }) => severity === 'failure'),
+    ...(await findClosedFirewall(inventory, order, added.host)),
+  ];
   return failures.length === 0 ? { outcome: 'added' } : { outcome: 'unfit', reason: failures.map(({ message }) => message).join('; ') };
 }
+
+/**
+ * Returns the findings of a firewall that blocks ports which the ordered Machine needs. Returns none if the cluster has such a Machine on
+ * a host with a firewall already, because its own commands may open the ports.
+ */
+async function findClosedFirewall(inventory: Inventory, { cluster, spec: { role } }: Order, { ordered: _ordered, ...host }: Host) {
+  const closed = findObstacles({ role, requirements: {} }, host).filter(isOfFirewall);
+  const others = closed.length === 0 ? [] : await inventory.listOf(cluster);
+  return others.some((other) => other.claim?.made?.role === role && other.host.findings?.some(isOfFirewall)) ? [] : closed;
+}
+
+const isOfFirewall = ({ check }: HostFinding): boolean => check === 'firewall';
 
 async function listOrdersBeside(inventory: Inventory, { pool, cluster }: Order): Promise<readonly Order[]> {
   const state = (await inventory.pools.list({ pool })).find(({ name }) => name === pool);

@@ -74,12 +74,12 @@ function distinct<Item>(items: readonly Item[]): readonly Item[] {
 }
 /** Returns what a plan must know of a manifest's hosts to choose among them. */
 function listComingHosts({ hosts = [] }: Pick<ParsedManifest, 'hosts'>): readonly ComingHost[] {
-  return hosts.map(({ name, pool, labels, failureDomain, reuseForControlPlane }) => ({
-    name,
-    pool,
-    labels,
-    ...defined({ failureDomain, reuseForControlPlane }),
-  }));
+  return hosts.map((host) => {
+    const { name, pool, labels, failureDomain, reuseForControlPlane, address, port, user, nodeAddress } = host;
+    const jumpHost = host.jumpHost && { address: host.jumpHost.address, port: host.jumpHost.port, user: host.jumpHost.user };
+    const login = { address, port, user, ...defined({ nodeAddress, jumpHost, hostKey: host.hostKey ?? host.hostKeyFingerprint }) };
+    return { name, pool, labels, login, ...defined({ failureDomain, reuseForControlPlane }) };
+  });
 }
 
 /** Returns what a plan must know of the hosts and pools that an apply stores first. */

@@ -10,6 +10,7 @@ import { removeNtpServers } from './ntp-scripts.ts';
 import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from './pod-networks.ts';
 import { dropAddress } from '../kubeadm/virtual-address.ts';
 import { removeFirewallScript } from './firewall-scripts.ts';
+import { restoreKubeletFlags } from './install-script.ts';
 import { keptRuntime } from './runtime-scripts.ts';
 import { removeGuardScript } from './guard-files.ts';
 
@@ -108,6 +109,7 @@ ${removeNetworks()}
 ${cleanEgress}
 ${removeFirewallScript}
 ${restoreContainerd}
+${restoreKubeletFlags}
 ${removeClusterKeyScript(user)}
 [ ! -d ${keptRuntime} ] || rm -f ${softwarePath}
 rm -rf ${ofMachine.map((name) => `/var/lib/slipway/${name}`).join(' ')}

@@ -40,6 +40,27 @@ ${lookForTools(machineTools)}`;
  */
 export const lookForNftScript = lookForTools(['nft']);
 
+/** Files from which a kubelet's service takes further flags. */
+const flagFiles = '/etc/default/kubelet /etc/sysconfig/kubelet';
+const savedFlags = `${hostFolder}/kubelet-flags`;
+
+/** Sets aside the flags of a kubelet that Slipway has not installed. On a host without a kubelet, the owner has written them for Slipway's. */
+const setFormerFlagsAside = `if command -v kubelet >/dev/null && [ ! -e "$usr/lib/slipway" ]; then
+  for file in ${flagFiles}; do [ ! -e "$file" ] || mv "$file" "$file.before-slipway"; done
+fi`;
+
+/** Copies the host's own flags once for each Machine, because its files and commands may change them. */
+export const saveKubeletFlags = `if [ ! -d ${savedFlags} ]; then
+  mkdir -p ${savedFlags}.new
+  for file in ${flagFiles}; do [ ! -e "$file" ] || cp -p --parents "$file" ${savedFlags}.new; done
+  mv ${savedFlags}.new ${savedFlags}
+fi`;
+
+/** Undoes a Machine's changes of the flags, so that they do not reach the host's next cluster. */
+export const restoreKubeletFlags = `[ ! -d ${savedFlags} ] || for file in ${flagFiles}; do
+  if [ -e "${savedFlags}$file" ]; then cp -p "${savedFlags}$file" "$file"; else rm -f "$file"; fi
+done`;
+
 /** Unpacks Kubernetes' programs and images on a host. Expects the compressed tar archive on standard input. */
 export function unpackScript({ id }: { readonly id: string }): string {
   // tar writes one record with each system call, and its default record has only 10 KiB.
@@ -48,6 +69,7 @@ rm -f ${softwarePath} ${unpackedPath}
 install -d -m 0700 ${hostFolder}
 systemctl stop kubelet >/dev/null 2>&1 || true
 ${findUsr}
+${setFormerFlagsAside}
 tar --extract --gzip --file=- --directory=/ --no-same-owner --unlink-first --record-size=256K --transform="s,^usr/,\${usr#/}/,"
 printf '%s' '${id}' >${unpackedPath}
 `;
@@ -141,6 +163,7 @@ systemctl daemon-reload`;
 
 /** Prepares a host for a new Machine: configures containerd and starts the services that were stopped when the host was cleaned. */
 export const readyScript = `set -eu
+${saveKubeletFlags}
 ${setNetworksAside()}
 ${loadPolicyQueue}
 ${sizeConntrack}

@@ -9,6 +9,7 @@ import { nameHosts } from '../hosts/judge-among-others.ts';
 import { joinRegistrationOf } from '../kubeadm/node-registration.ts';
 import type { MachineRole } from '../state/machine.ts';
 import { afterUse, describeOtherUse, type Host, type HostEntry } from '../hosts/host.ts';
+import { hasHadKey } from '../hosts/ssh-fingerprint.ts';
 import { findOwner } from '../state/owner.ts';
 import type { PodTraffic } from '../hosts/pod-encryption.ts';
 
@@ -16,7 +17,20 @@ import type { PodTraffic } from '../hosts/pod-encryption.ts';
 export type HostTurn = { readonly taking: readonly HostRequest[]; readonly leaving: readonly string[] };
 
 /** A host that a manifest lists. An apply adds it to the inventory before it changes the cluster. */
-export type ComingHost = Pick<Host, 'name' | 'pool' | 'labels' | 'failureDomain' | 'reuseForControlPlane'>;
+export type ComingHost = Pick<Host, 'name' | 'pool' | 'labels' | 'failureDomain' | 'reuseForControlPlane'> & {
+  /** `hostKey` may be a fingerprint. */
+  readonly login?: Pick<Host, 'address' | 'port' | 'user' | 'nodeAddress'> & {
+    readonly hostKey?: string;
+    readonly jumpHost?: Pick<NonNullable<Host['jumpHost']>, 'address' | 'port' | 'user'>;
+  };
+};
+
+export type ProjectOptions = {
+  /** A recovery cleans its former hosts, and waits for those that do not answer. */
+  readonly isRecovery?: boolean;
+  /** Names of the pools that have a provisioner. */
+  readonly orderingPools?: readonly string[];
+};
 
 export type ProjectedHosts = {
   /** Names of hosts by the names of Machines. A Machine is missing if its host must be ordered, or if none is free. */
@@ -64,6 +78,7 @@ export function projectHosts(
   turns: readonly HostTurn[],
   inventory: readonly HostEntry[],
   podTraffic?: PodTraffic,
+  { isRecovery = false, orderingPools = [] }: ProjectOptions = {},
 ): ProjectedHosts {
   const entries = new Map(inventory.map((entry) => [entry.host.name, entry]));
   const held = new Map(inventory.flatMap(({ host, claim }) => (claim?.cluster.uid === cluster.uid ? [[claim.machine, host.name]] : [])));
@@ -81,7 +96,8 @@ export function projectHosts(
     const chosen = new Map([...fit, ...choose({}, fit)]);
     const lacking = requests.filter(({ machine }) => !held.has(machine) && !chosen.has(machine));
     warnings.push(...lacking.flatMap((request) => explainKeptHosts(request, inventory)));
-    barred.push(...lacking.flatMap((request) => findBarred(request, [...entries.values()], new Set(chosen.values()))));
+    const unordered = lacking.filter(({ requirements }) => !orderingPools.includes(requirements.pool ?? ''));
+    barred.push(...unordered.flatMap((request) => findBarred(request, [...entries.values()], new Set(chosen.values()))));
     for (const { machine, role } of requests) {
       const host = entries.get(held.get(machine) ?? chosen.get(machine) ?? '')?.host;
       if (host === undefined) continue;
@@ -104,7 +120,7 @@ export function projectHosts(
       if (host !== undefined && claim !== undefined) entries.set(host.name, { host: afterUse(host, claim) });
     }
   }
-  const isRefused = isNew && barred.some(({ check }) => !passing.includes(check));
+  const isRefused = isNew && barred.some(({ check }) => !isRecovery || (check !== 'cluster' && !ofLogin.includes(check)));
   const names = [...new Set(barred.map(({ host }) => host.name))].join(' ');
   const ofBarred =
     barred.length === 0 ? [] : [...describeFindings(barred, ' cannot be used'), `After the remedy, run: slipway host check ${names}`];
@@ -117,8 +133,8 @@ export function projectHosts(
 
 type FindingOfHost = HostFinding & { readonly host: Host };
 
-/** Failures that the command itself may end: an apply stores a host's new login or address first, and a recovery cleans its former hosts. */
-const passing: readonly HostCheck[] = ['address', 'cluster', 'host-key', 'jump-host', 'power', 'ssh', 'sudo'];
+/** Checks whose failure another login or address may end. */
+const ofLogin: readonly HostCheck[] = ['address', 'host-key', 'jump-host', 'power', 'ssh', 'sudo'];
 
 /** Returns the findings without which a Machine would get a host. */
 function findBarred(request: HostRequest, entries: readonly HostEntry[], taken: ReadonlySet<string>): readonly FindingOfHost[] {
@@ -142,15 +158,23 @@ function describeFindings(findings: readonly FindingOfHost[], verdict: string): 
 const warnOfReuse = (host: string, use: string): string =>
   `host ${host} becomes a control plane and gets the cluster's keys, although it ${use}: no other host suits. Whoever had root there may still have it. To forbid this, set reuseForControlPlane: false in its SSHHostPool`;
 
-/** Returns the inventory as an apply leaves it before it chooses hosts. Assumes that new hosts pass their check. */
+/** Returns the inventory as an apply leaves it before it chooses hosts. Assumes that new hosts and logins pass their check. */
 export function withComingHosts(inventory: readonly HostEntry[], coming: readonly ComingHost[]): readonly HostEntry[] {
   const entries = new Map(inventory.map((entry) => [entry.host.name, entry]));
-  for (const listed of coming) {
+  for (const { login, ...listed } of coming) {
     const known = entries.get(listed.name);
     const { failureDomain: _domain, reuseForControlPlane: _reuse, ...host } = known?.host ?? unchecked;
-    entries.set(listed.name, { ...known, host: { ...host, ...listed } });
+    const isNewLogin = known !== undefined && login !== undefined && !hasLogin(known.host, login);
+    const findings = host.findings?.filter(({ check }) => !isNewLogin || !ofLogin.includes(check));
+    entries.set(listed.name, { ...known, host: { ...host, ...listed, ...defined({ findings }) } });
   }
   return [...entries.values()];
+}
+
+function hasLogin(host: Host, login: NonNullable<ComingHost['login']>): boolean {
+  const describe = ({ address, port, user, nodeAddress, jumpHost }: typeof login): string =>
+    [address, port, user, nodeAddress, jumpHost?.address, jumpHost?.port, jumpHost?.user].join();
+  return describe(host) === describe(login) && (login.hostKey === undefined || hasHadKey(host, login.hostKey));
 }
 
 const facts = {

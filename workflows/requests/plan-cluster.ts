@@ -99,7 +99,11 @@ async function withPools(input: PlanInput, before: ClusterState | undefined, dec
 }
 
 /** Adds the hosts that the plan's new Machines get. */
-async function withHosts({ comingHosts = [], takenHosts = [] }: PlanInput, decision: Decision, plan: ClusterPlan): Promise<ClusterPlan> {
+async function withHosts(
+  { command, comingHosts = [], comingPools = [], takenHosts = [] }: PlanInput,
+  decision: Decision,
+  plan: ClusterPlan,
+): Promise<ClusterPlan> {
   const turns = decision.action === 'accept' ? listHostTurns(decision.state.desired, plan.steps) : [];
   if (decision.action !== 'accept' || turns.length === 0) return plan;
   const { identity: cluster, desired } = decision.state;
@@ -110,6 +114,8 @@ async function withHosts({ comingHosts = [], takenHosts = [] }: PlanInput, decis
     cluster,
     turns,
     comingHosts,
+    isRecovery: command === 'recover',
+    orderingPools: comingPools.map(({ name }) => name),
     reserved: [...takenHosts, ...(desired.endpoint?.loadBalancer?.hosts ?? [])],
   });
   if (refusals.length > 0) return { cluster: plan.cluster, action: 'refuse', refusal: 'Conflict', reasons: refusals, ...nothing };

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { cleanMark, cleanScript } from '../../../domain/hosts/clean-script.ts';
+import { readyScript, saveKubeletFlags, unpackScript } from '../../../domain/hosts/install-script.ts';
 import { occupantScript, readOccupant } from '../../../domain/hosts/occupant.ts';
 import { auditLogFolder, auditSavedPath } from '../../../domain/kubeadm/paths.ts';
 import { createTestRoot, hasTestRoots } from './support/test-root.ts';
@@ -71,6 +72,31 @@ describe.runIf(hasTestRoots)('cleaning a host', () => {
     const host = hostWith([...backups, auditLog]);
     expect(host.run(`touch -d @1 ${auditSavedPath}\n${clean}`).stdout).toBe('left: /var/lib/kubelet\n');
     expect([...host.list('/var/lib/kubelet'), ...host.list('/var/log')]).toEqual([...backups, setAside]);
+  });
+});
+
+describe.runIf(hasTestRoots)("the kubelet's files of flags", () => {
+  const files = ['/etc/default/kubelet', '/etc/sysconfig/kubelet'];
+  const show = `cat ${files.join(' ')} 2>/dev/null`;
+
+  test.for([
+    ['are set aside if they belong to a former kubelet', { kubelet: 'true' }, ''],
+    ["stay if the host's owner wrote them for Slipway", {}, 'xx'],
+  ] as const)('%s', ([, programs, expected]) => {
+    const host = hostWith(files, { tar: 'true', ...programs });
+    // The test's /usr is this computer's, which may have a kubelet.
+    const command = `command() { [ -e "/fake/$2" ]; }`;
+    expect(host.run(`${command}\n(${unpackScript({ id: 'a' })})\n${show}`).stdout).toBe(expected);
+    expect(host.list('/etc').filter((path) => path.includes('/kubelet.before-slipway'))).toHaveLength(expected === '' ? 2 : 0);
+  });
+
+  test('are as before the Machine after a clean, also if its set-up ran twice', () => {
+    const host = hostWith(files.slice(0, 1));
+    const byMachine = `mkdir /etc/sysconfig; echo flag | tee ${files.join(' ')}`;
+    expect(readyScript).toContain(saveKubeletFlags);
+    host.run([saveKubeletFlags, byMachine, saveKubeletFlags, clean].join('\n'));
+    host.run(clean);
+    expect(host.run(show).stdout).toBe('x');
   });
 });
 

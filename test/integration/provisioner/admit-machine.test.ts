@@ -31,7 +31,8 @@ async function openPool() {
     const { hostKey, login } = await inventory.pools.ensureKeys(order);
     const keys = { hostKey, authorizedKey: login.publicKey };
     const server = role === 'bastion' ? await serverOfTest({ ...keys, user: pool.user, forwards: INNER }) : undefined;
-    const port = server?.target.port ?? (await lendHost(keys)).port;
+    const lent = server === undefined ? await lendHost(keys) : undefined;
+    const port = server?.target.port ?? lent?.port ?? 0;
     const machine = { id, address: isBehindBastion ? INNER : '127.0.0.1', port, at: 0 };
     const admit = async () => {
       const admission = await admitMachine({ inventory, now: Date.now }, { pool, order, machine }, signal);
@@ -43,7 +44,7 @@ async function openPool() {
       await inventory.forget(id, pool.name);
       await inventory.pools.removeOrder(order);
     };
-    return { machine, login, admit, remove };
+    return { machine, login, admit, remove, become: lent?.become };
   };
   return { ...opened, startMachine };
 }
@@ -70,6 +71,23 @@ test('a machine is admitted and reached through its bastion, and then through th
     false,
     [expect.stringContaining('expiry-time')],
   ]);
+});
+
+test('a machine whose firewall blocks the ports of its role is unfit, unless its cluster already runs on such a machine', async () => {
+  const { inventory, startMachine } = await openPool();
+  const admitClosed = async (id: string, role: OrderSpec['role']) => {
+    const { become, admit } = await startMachine(id, role, false);
+    await become?.({ firewall: 'drops', accepts: 'INPUT -A INPUT -p tcp -m multiport --dports 22,10250 -j ACCEPT' });
+    return admit();
+  };
+  expect([await admitClosed('worker', 'worker'), await admitClosed('first', 'control-plane')]).toEqual([
+    { outcome: 'added' },
+    { outcome: 'unfit', reason: expect.stringContaining('6443/tcp') },
+  ]);
+  const claimant = { cluster, machine: 'cp' };
+  await inventory.claim('first', claimant);
+  await inventory.noteMade('first', claimant, { uid: 'u', role: 'control-plane', owner: 'cp', version: 'v1.34.4' });
+  expect(await admitClosed('second', 'control-plane')).toEqual({ outcome: 'added' });
 });
 
 test("a machine that is reached directly may have the address of a machine behind another cluster's bastion", async () => {

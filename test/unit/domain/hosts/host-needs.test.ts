@@ -2,10 +2,11 @@ import { expect, test } from 'vitest';
 import { chooseHosts, type HostRequest } from '../../../../domain/hosts/choose-hosts.ts';
 import { parseFirewalld } from '../../../../domain/hosts/firewalld.ts';
 import type { HostFacts } from '../../../../domain/hosts/host-facts.ts';
+import { fail, type HostCheck } from '../../../../domain/hosts/host-finding.ts';
 import type { Host, HostEntry } from '../../../../domain/hosts/host.ts';
 import { parseInputRules } from '../../../../domain/hosts/input-rules.ts';
 import { judgeHost } from '../../../../domain/hosts/judge-host.ts';
-import { projectHosts } from '../../../../domain/plan/project-hosts.ts';
+import { projectHosts, withComingHosts, type ComingHost, type ProjectOptions } from '../../../../domain/plan/project-hosts.ts';
 import { createFacts, createHost } from './example-facts.ts';
 
 const cluster = { installation: 'i', name: 'lab', uid: 'u' };
@@ -18,8 +19,15 @@ function checked(name: string, facts: Partial<HostFacts>, change: Partial<Host> 
   return { host: { ...host, findings: judgeHost({ host, facts: createFacts(facts), installation: { clock: 1_000_000 }, others: [] }) } };
 }
 
-const plan = (inventory: readonly HostEntry[], change: Partial<HostRequest> = {}) =>
-  projectHosts(cluster, [{ taking: [{ machine: 'm', role: 'worker', requirements: {}, ...change }], leaving: [] }], inventory);
+const plan = (inventory: readonly HostEntry[], change: Partial<HostRequest> = {}, options: ProjectOptions = {}) =>
+  projectHosts(
+    cluster,
+    [{ taking: [{ machine: 'm', role: 'worker', requirements: {}, ...change }], leaving: [] }],
+    inventory,
+    undefined,
+    options,
+  );
+const checkAgain = 'After the remedy, run: slipway host check a';
 
 test.for<readonly [Partial<HostFacts>, Partial<HostRequest>, string]>([
   [closed, {}, 'sudo firewall-cmd --permanent --zone=public --add-port=10250/tcp'],
@@ -61,9 +69,32 @@ test('a running cluster keeps a host on which it has run, and is only warned of 
   });
 });
 
-test('a recovery is not refused for what its former cluster has left on a host', () => {
-  const left = { cluster: { files: ['/var/lib/etcd/member'], networks: [] }, ports: [{ port: 6443, process: 'nginx' }] };
-  expect(plan([checked('a', left)]).refusals).toEqual([]);
+const left = { cluster: { files: ['/var/lib/etcd/member'], networks: [] }, ports: [{ port: 6443, process: 'nginx' }] };
+const failed = (check: HostCheck): HostEntry => ({ host: createHost('a', { findings: [fail(check, 'it fails', 'Mend it.')] }) });
+
+test('what a former cluster has left on a host refuses a new cluster, but not a recovery', () => {
+  expect(plan([checked('a', left)]).refusals).toEqual([expect.stringContaining('files of a Kubernetes cluster'), checkAgain]);
+  expect(plan([checked('a', left)], {}, { isRecovery: true }).refusals).toEqual([]);
+});
+
+test.for(['address', 'host-key', 'power', 'ssh', 'sudo'] as const)(
+  'a failed check of "%s" refuses a new cluster, unless the apply gives the host another login first',
+  (check) => {
+    const { name, pool, labels, address, port, user, hostKey } = failed(check).host;
+    const listing = (change: Partial<ComingHost['login']>) =>
+      plan(withComingHosts([failed(check)], [{ name, pool, labels, login: { address, port, user, hostKey, ...change } }]));
+    const refusals = ['host a cannot be used: it fails. Mend it.', checkAgain];
+    expect([plan([failed(check)]).refusals, listing({}).refusals]).toEqual([refusals, refusals]);
+    for (const change of [{ address: '192.0.2.9' }, { user: 'other' }, { hostKey: 'SHA256:new' }, { nodeAddress: '10.9.0.0/24' }]) {
+      expect(listing(change)).toEqual({ hosts: { m: 'a' }, warnings: [], refusals: [] });
+    }
+  },
+);
+
+test('a failed host does not refuse a new cluster whose pool can order another', () => {
+  const request = { requirements: { pool: failed('ssh').host.pool } };
+  expect(plan([failed('ssh')], request).refusals).toContain(checkAgain);
+  expect(plan([failed('ssh')], request, { orderingPools: [request.requirements.pool] }).refusals).toEqual([]);
 });
 
 test('a Machine that no plan has placed does not get a closed host either', () => {
