@@ -51,8 +51,10 @@ fi`;
 
 /** Copies the host's own flags once for each Machine, because its files and commands may change them. */
 export const saveKubeletFlags = `if [ ! -d ${savedFlags} ]; then
-  mkdir -p ${savedFlags}.new
-  for file in ${flagFiles}; do [ ! -e "$file" ] || cp -p --parents "$file" ${savedFlags}.new; done
+  for file in ${flagFiles}; do
+    mkdir -p "${savedFlags}.new\${file%/*}"
+    [ ! -e "$file" ] || cp -p "$file" "${savedFlags}.new$file"
+  done
   mv ${savedFlags}.new ${savedFlags}
 fi`;
 

@@ -94,7 +94,8 @@ describe.runIf(hasTestRoots)("the kubelet's files of flags", () => {
     const host = hostWith(files.slice(0, 1));
     const byMachine = `mkdir /etc/sysconfig; echo flag | tee ${files.join(' ')}`;
     expect(readyScript).toContain(saveKubeletFlags);
-    host.run([saveKubeletFlags, byMachine, saveKubeletFlags, clean].join('\n'));
+    // A login's folder is not the root, which `cp --parents` of coreutils 9.1 needs.
+    host.run(['set -e; cd /etc', saveKubeletFlags, 'set +e', byMachine, saveKubeletFlags, clean].join('\n'));
     host.run(clean);
     expect(host.run(show).stdout).toBe('x');
   });
