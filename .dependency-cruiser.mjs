@@ -8,7 +8,7 @@ const only = (folder, allowed) => ({
 });
 
 /** The files of config/ that send requests and run programs. */
-const plumbing = 'config/(http|proxy|run-program)\\.mjs';
+const plumbing = 'config/(download|http|proxy|run-program|upstream)\\.mjs';
 
 const packagesBut = (allowed) => ({ path: `node_modules/(?!(${allowed.join('|')})/)` });
 

@@ -3,6 +3,9 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { SlowestFirst } from './test/slowest-first.ts';
 
+// Tests' hosts get the software file, which has the tests' workload, and ask no site.
+process.env['SLIPWAY_SOFTWARE'] = 'file';
+
 const MINUTE = 60_000;
 /**
  * Timeouts that only end tests that hang, because a busy machine may need a minute for a second's work. They are shorter than

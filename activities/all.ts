@@ -75,12 +75,14 @@ import { createWebhookActivities } from './entry/webhook-activities.ts';
 import { findJumpAccess } from './hosts/host-of-machine.ts';
 import { isServingOnHosts } from './hosts/is-serving-on-hosts.ts';
 import { createRotationActivities } from './entry/rotation-activities.ts';
+import { provideTools } from './backup-server/serve-backup.ts';
+import { defined } from '../api/defined.ts';
 
 type DepsOf<Create extends (deps: never, ...more: never[]) => unknown> = Parameters<Create>[0];
 
 /** What activities need besides the `Services`. The worker makes these, because most of them need Temporal or name a workflow. */
 type Deps = Pick<DepsOf<typeof createRequestActivities>, 'describe'> &
-  Pick<DepsOf<typeof createLookActivities>, 'toolsOf' | 'sendPage'> &
+  Pick<DepsOf<typeof createLookActivities>, 'toolsOf' | 'toolDownloads' | 'sendPage'> &
   Pick<DepsOf<typeof createHelmActivities>, 'apiClients'> &
   Pick<DepsOf<typeof createRecoverOntoActivities>, 'isUnderWay'> &
   Required<Pick<DepsOf<typeof createRecordActivities>, 'recorded'>> &
@@ -114,7 +116,7 @@ export function createActivities(services: Services, deps: Deps) {
   const [{ inventory }, { records, box, now }, { continueCluster }] = [hosts, services, keeper];
   const [onHosts, serving] = [
     { ...services, ...hosts },
-    { ...services, toolsOf },
+    { ...services, toolsOf, ...defined({ toolDownloads: deps.toolDownloads }) },
   ];
   const ofInventory = createInventoryActivities({ ...hosts, forgetNode: deps.forgetNode, box, now });
   const all = {
@@ -179,7 +181,7 @@ export function createActivities(services: Services, deps: Deps) {
     }),
 
     ...createBackupActivities(onHosts, deps.workerVersion),
-    ...createBackupRequestActivities(services, toolsOf),
+    ...createBackupRequestActivities(services, (version) => provideTools(deps, 'etcd', version)),
     ...createBackupScheduleActivities(services),
     ...createAuditLogActivities(services),
     ...createBackupCopyActivities(services),

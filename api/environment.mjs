@@ -14,7 +14,12 @@ export const variables = /** @type {const} */ ({
   SLIPWAY_MIRROR: {
     for: 'this host',
     default: '',
-    meaning: 'URL of a mirror of the release sites: set-up downloads `https://SITE/PATH` from `MIRROR/SITE/PATH` instead',
+    meaning: 'URL of a mirror of the release sites and registries: `https://SITE/PATH` is downloaded from `MIRROR/SITE/PATH` instead',
+  },
+  SLIPWAY_SOFTWARE: {
+    for: 'the worker',
+    default: '',
+    meaning: "`file`: hosts get only the software file, and never fetch upstream's releases",
   },
   SLIPWAY_TEMPORAL_PORT: {
     for: 'this host',

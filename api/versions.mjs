@@ -120,5 +120,5 @@ export const flannelImage = `ghcr.io/flannel-io/flannel:${versions.flannel}`;
 /** Image of the program that enforces NetworkPolicies beside flannel. Set-up changes that program, so the name is Slipway's. */
 export const networkPoliciesImage = `slipway.dev/kube-network-policies:${versions.networkPolicies}`;
 
-/** The repository under which versions up to 0.3.0 built that image. */
-export const formerPoliciesRepository = 'registry.k8s.io/networking/kube-network-policies';
+/** Upstream's image of that program, which needs a kernel with nftables' `queue`. Versions up to 0.3.0 built theirs under this name. */
+export const upstreamPoliciesImage = `registry.k8s.io/networking/kube-network-policies:${versions.networkPolicies}`;

@@ -1,6 +1,7 @@
 /** Times `npm run demo` on a new computer, with downloads and with everything built, and reports the most disk that each used. Needs root. */
 import { statfsSync } from 'node:fs';
-import { allProjects, makeNewComputer } from '../test/full/first-run/new-computer.ts';
+import { makeNewComputer } from '../test/full/first-run/new-computer.ts';
+import { allProjects } from '../test/full/first-run/published.ts';
 
 async function measure(name: string, published: readonly string[]): Promise<number> {
   await using computer = await makeNewComputer(published);

@@ -27,7 +27,7 @@ export async function startInstallation(
 ): Promise<Installation> {
   const bin = join(checkout, 'cli/bin.mjs');
   const root = await mkdtemp(join(tmpdir(), 'slipway-bench-'));
-  const env = { ...process.env, SLIPWAY_HOME: root, NO_COLOR: '1' };
+  const env = { ...process.env, SLIPWAY_HOME: root, SLIPWAY_SOFTWARE: 'file', NO_COLOR: '1' };
   const slipway = (...args: string[]): Promise<Timed> => runCommand(process.execPath, [bin, ...args], env);
   await slipway('up', '--port', String(ports.port), '--ui-port', String(ports['ui-port']));
   // Raises gRPC's limit of 4 MiB, because one page of the workflow history of a hundred Machines exceeds it.

@@ -5,6 +5,7 @@ import { knownReleases, releaseBefore } from '../api/kubernetes-releases.mjs';
 import { architectures, releaseOf, versions } from '../api/versions.mjs';
 import { isCheckout } from '../config/checkout.mjs';
 import { platformOf } from '../config/tool-paths.mjs';
+import { locate } from '../config/upstream.mjs';
 import { runtimeParts } from './part-runtime.mjs';
 import { exitCodes, SetupProblem, withFlags } from './problems.mjs';
 
@@ -18,6 +19,7 @@ export const scopes = /** @type {const} */ ([
   'temporal',
   'server',
   'helm',
+  'etcd',
   'kube-apiserver',
   'postgresql',
   'shellcheck',
@@ -34,12 +36,14 @@ const usual = /** @type {const} */ (['packages', 'tools', 'server', 'docker', 'i
  * @property {ReadonlySet<Scope>} only what to install or check
  * @property {boolean} forDemo
  * @property {boolean} isLean true if Machines need neither node-problem-detector nor crictl, as in the demo and `npm test`
+ * @property {boolean} mayLeaveSoftware true if nobody has asked for a software file by name
  * @property {string} kubernetesVersion
  * @property {readonly string[]} otherVersions further Kubernetes versions whose Machine images or tools are needed
  * @property {readonly import('../api/versions.mjs').Software[]} software the software files for hosts that are needed
  */
 
-export const usage = `Prepares this host for Slipway: packages, Docker, the machine image, the software for hosts, Temporal, kubectl, etcd.
+export const usage = `Prepares this host for clusters in Docker: packages, Docker, the machine image, Temporal, kubectl, etcd.
+Where upstream's sites do not answer, it also writes the software for hosts.
 
 usage: ${withFlags} [flags]
 
@@ -84,6 +88,7 @@ export function parseSetupArguments(argv, env = process.env) {
     const [kubernetesVersion = versions.kubernetes, ...others] = values['kubernetes-version'];
     for (const version of [kubernetesVersion, ...others]) releaseOf(version);
     for (const release of values.runtime) runtimeParts(release, platformOf());
+    locate('https://example.com');
     const only = readScopes(values.only);
     const forTests = values['for-tests'];
     const isFull = forTests && env['SLIPWAY_TEST_FULL'] === '1';
@@ -104,7 +109,8 @@ export function parseSetupArguments(argv, env = process.env) {
     const forHosts = only.has('hosts') && !forDemo ? [...new Set(named.length > 0 ? named : [kubernetesVersion])] : [];
     const software = forHosts.flatMap((version) => archs.map((architecture) => ({ version, architecture })));
     const isLean = forDemo || (forTests && !isFull);
-    return { help: values.help, check: values.check, only, forDemo, isLean, kubernetesVersion, otherVersions, software };
+    const mayLeaveSoftware = values.only.length + values.runtime.length === 0 && !forDemo && !forTests;
+    return { help: values.help, check: values.check, only, forDemo, isLean, mayLeaveSoftware, kubernetesVersion, otherVersions, software };
   } catch (error) {
     throw new SetupProblem({
       code: exitCodes.usage,

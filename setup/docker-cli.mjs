@@ -34,7 +34,7 @@ export function docker(args, options) {
 }
 
 /**
- * @typedef {{state: 'ready', version: string, os: string, arch: string, root: string, info: import('../api/engine-needs.mjs').EngineInfo}
+ * @typedef {{state: 'ready', version: string, os: string, arch: string, root: string, kernel: string, info: import('../api/engine-needs.mjs').EngineInfo}
  *   | {state: 'no-client'} | {state: 'no-rights' | 'unreachable', evidence: string}} EngineState
  */
 
@@ -42,15 +42,27 @@ export function docker(args, options) {
  * @returns {Promise<EngineState>}
  */
 export async function engineState() {
-  const fields = ['ServerVersion', 'OSType', 'Architecture', 'DockerRootDir', 'ServerErrors', 'MemTotal', 'MemoryLimit', 'SecurityOptions'];
+  const fields = [
+    'ServerVersion',
+    'OSType',
+    'Architecture',
+    'DockerRootDir',
+    'ServerErrors',
+    'MemTotal',
+    'MemoryLimit',
+    'SecurityOptions',
+    'KernelVersion',
+  ];
   // Docker 20.10's client fails on the engine's fields if it has no answer, and would not say why.
   const format = `{{if .ServerErrors}}||||{{.ServerErrors}}{{else}}${fields.map((name) => `{{.${name}}}`).join('|')}{{end}}`;
   try {
     const answer = await docker(['info', '--format', format], { timeoutMs: 20_000 });
-    const [version = '', os = '', arch = '', root = '', errors = '', memory, hasLimit, security = ''] = answer.trim().split('|');
+    const [version = '', os = '', arch = '', root = '', errors = '', memory, hasLimit, security = '', kernel = ''] = answer
+      .trim()
+      .split('|');
     if (version === '') return refusal(errors);
     const info = { MemTotal: Number(memory), MemoryLimit: hasLimit !== 'false', SecurityOptions: security.slice(1, -1).split(' ') };
-    return { state: 'ready', version, os, arch: goArch(arch), root, info };
+    return { state: 'ready', version, os, arch: goArch(arch), root, kernel, info };
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     if (error.cause !== undefined) return { state: 'no-client' };

@@ -24,7 +24,7 @@ export const costs = Object.freeze({
   'etcd/build': { cpu: 75, alone: 5, megabytes: { cache: 100, go: 400 } },
   'coredns/build': { cpu: 55, alone: 10, megabytes: { cache: 100, go: 400 } },
   'containerd/build': { cpu: 55, alone: 5, megabytes: { cache: 100, go: 300 } },
-  // flannel is always built, so it stands for the first build: Go's own library, and Kubernetes' client with its download.
+  // flannel stands for the first build: Go's own library, and Kubernetes' client with its download.
   'flannel/build': { cpu: 300, alone: 15, megabytes: { cache: 100, go: 1400 } },
   'kube-network-policies/build': { cpu: 20, alone: 5, megabytes: { cache: 50, go: 300 } },
   'node-problem-detector/build': { cpu: 100, alone: 5, megabytes: { go: 400 } },

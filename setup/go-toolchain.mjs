@@ -54,7 +54,7 @@ export async function provideGo(detail = () => undefined) {
   await mkdir(cacheDir(), { recursive: true });
   const work = await mkdtemp(join(cacheDir(), '.work-'));
   try {
-    const why = await whyFailed(downloadRelease({ file: goRelease(), into: work, detail }));
+    const why = await whyFailed(downloadRelease({ file: goRelease(), platform: platformOf(), into: work, detail }));
     if (why !== undefined) throw goProblem({ found, minimum: versions.go, why });
     await rm(downloadedRoot(), { recursive: true, force: true });
     await mkdir(dirname(downloadedRoot()), { recursive: true });

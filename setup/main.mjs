@@ -11,7 +11,11 @@ import { Progress, seconds } from './progress.mjs';
 import { endAllCommands } from './run-command.mjs';
 import { runSteps } from './run-steps.mjs';
 import { planSteps, removeLeftWork } from './steps.mjs';
-import { isComplete, survey } from './survey.mjs';
+import { packagesPresent } from './npm-packages.mjs';
+import { checkout, isComplete, survey } from './survey.mjs';
+import { readVariable } from '../api/environment.mjs';
+import { listUpstream } from '../api/upstream.mjs';
+import { readChecksum, resolveImage } from '../config/upstream.mjs';
 import { withLock } from '../config/lock.mjs';
 import { cacheDir, platformOf } from '../config/tool-paths.mjs';
 import { serverParts } from './part-companions.mjs';
@@ -44,6 +48,18 @@ async function mustCompileServer() {
   return choices.some(({ source }) => source === 'build');
 }
 
+/**
+ * True if upstream's sites answer, so that hosts need no software file. That cannot be asked before the npm packages are there.
+ * @param {import('./arguments.mjs').SetupArguments} wanted
+ */
+async function leavesSoftware({ mayLeaveSoftware, kubernetesVersion: version }) {
+  if (!mayLeaveSoftware || readVariable('SLIPWAY_SOFTWARE') === 'file' || !(await packagesPresent(checkout))) return false;
+  const { files, images } = listUpstream({ version, architecture: 'amd64' });
+  const once = { triesOnce: true };
+  const asked = [...files.map((file) => readChecksum(file, once)), ...images.map((image) => resolveImage(image, 'amd64', once))];
+  return (await Promise.allSettled(asked)).every(({ status }) => status === 'fulfilled');
+}
+
 /** @param {readonly string[]} argv */
 async function main(argv) {
   const wanted = parseSetupArguments(argv);
@@ -59,7 +75,7 @@ async function main(argv) {
   const targets = [
     wanted,
     ...wanted.otherVersions.map((kubernetesVersion) => ({ ...wanted, only: ofEachVersion, kubernetesVersion })),
-    ...wanted.software.map(({ version, architecture }) => ({
+    ...((await leavesSoftware(wanted)) ? [] : wanted.software).map(({ version, architecture }) => ({
       only: new Set(/** @type {const} */ ([])),
       forDemo: false,
       isLean: wanted.isLean,
@@ -86,6 +102,7 @@ async function main(argv) {
     // npm runs once, because it leaves out some of the locked packages if the user has set NODE_ENV=production.
     let hasNpmRun = false;
     for (const target of targets) {
+      if (target.hostsArch !== undefined && hasNpmRun && (await leavesSoftware(wanted))) continue;
       for (let looksAgain = true; looksAgain;) {
         // Checks again what is missing, because another set-up that held the lock may have installed everything.
         const now = await survey(target);

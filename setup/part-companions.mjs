@@ -10,6 +10,7 @@ import {
   machineModules,
   problemDetectorModule,
 } from './part-modules.mjs';
+import { containerdRelease, etcdRelease, flannelRelease, policiesRelease } from '../api/upstream.mjs';
 import { releaseOf, versions } from '../api/versions.mjs';
 
 /** @typedef {import('../api/versions.mjs').KubernetesRelease} KubernetesRelease */
@@ -25,21 +26,13 @@ export const slim = ['-s', '-w'];
  */
 export function etcdPart(release, platform) {
   const version = release.etcd;
-  const folder = `etcd-${version}-${platform}`;
-  const at = `https://github.com/etcd-io/etcd/releases/download/${version}`;
   const programs = Object.keys(etcdPackages);
   return {
     name: 'etcd',
     version,
     platform,
     programs,
-    released: [
-      {
-        url: `${at}/${folder}.${platform.startsWith('darwin') ? 'zip' : 'tar.gz'}`,
-        checksumUrl: `${at}/SHA256SUMS`,
-        programs: Object.fromEntries(programs.map((program) => [program, `${folder}/${program}`])),
-      },
-    ],
+    released: [etcdRelease(version, platform)],
     build: {
       set: etcdModules(release),
       packages: etcdPackages,
@@ -88,14 +81,14 @@ export const containerdPrograms = Object.freeze(['containerd', 'containerd-shim-
  * @returns {Part}
  */
 export function containerdPart(version, platform, programs = containerdPrograms) {
-  const url = `https://github.com/containerd/containerd/releases/download/${version}/containerd-static-${version.slice(1)}-${platform}.tar.gz`;
+  const release = containerdRelease(version, platform);
   const below = (/** @type {string} */ folder) => Object.fromEntries(programs.map((name) => [name, `${folder}/${name}`]));
   return {
     name: 'containerd',
     version,
     platform,
     programs,
-    released: [{ url, checksumUrl: `${url}.sha256sum`, programs: below('bin') }],
+    released: [{ ...release, programs: Object.fromEntries(Object.entries(release.programs).filter(([name]) => programs.includes(name))) }],
     build: {
       set: containerdModules(releaseOf(), version),
       packages: below(`${containerdModule}/cmd`),
@@ -107,7 +100,7 @@ export function containerdPart(version, platform, programs = containerdPrograms)
 }
 
 /**
- * flannel is always built, because its releases have no checksums.
+ * flannel comes from its image, because its other releases have no checksums.
  * @param {string} platform
  * @param {string} [version]
  * @returns {Part}
@@ -119,7 +112,12 @@ export function flannelPart(platform, version = versions.flannel) {
     version,
     platform,
     programs: ['flanneld'],
-    released: [],
+    released: [
+      {
+        image: { ...flannelRelease, name: flannelRelease.name.replace(versions.flannel, version) },
+        programs: { flanneld: 'opt/bin/flanneld' },
+      },
+    ],
     build: {
       set: { ...shared, modules: { ...shared.modules, [flannelModule]: version } },
       packages: { flanneld: flannelModule },
@@ -147,7 +145,7 @@ const withQueueTarget = [
 ].map((change) => ({ file: 'github.com/google/nftables/expr/queue.go', ...change }));
 
 /**
- * kube-network-policies is always built, because it is released only as an image.
+ * kube-network-policies with Slipway's change, which works on every kernel.
  * @param {string} platform
  * @returns {Part}
  */
@@ -168,6 +166,16 @@ export function networkPoliciesPart(platform) {
       linkerFlags: slim,
     },
   };
+}
+
+/**
+ * kube-network-policies as upstream releases it, for a kernel with nftables' `queue`.
+ * @param {string} platform
+ * @returns {Part}
+ */
+export function releasedPoliciesPart(platform) {
+  const changed = networkPoliciesPart(platform);
+  return { ...changed, version: `${changed.version}+upstream`, released: [{ image: policiesRelease, programs: { netpol: 'bin/netpol' } }] };
 }
 
 /**

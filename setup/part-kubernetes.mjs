@@ -1,10 +1,10 @@
 // @ts-check
 /** Where the programs of Kubernetes are published, and how to build them. */
+import { kubernetesRelease } from '../api/upstream.mjs';
 import { kubernetesModule, machineModules } from './part-modules.mjs';
 
 /** @typedef {import('../api/versions.mjs').KubernetesRelease} KubernetesRelease */
 /** @typedef {import('./parts.mjs').Part} Part */
-/** @typedef {import('./parts.mjs').ReleasedFile} ReleasedFile */
 /** @typedef {import('./parts.mjs').ModuleBuild} ModuleBuild */
 
 const kubernetesPrograms = /** @type {const} */ ([
@@ -62,17 +62,6 @@ export function kubectlPart(release, platform) {
 export function apiServerPart(release, platform) {
   const [whole, programs] = [kubernetesPart(release, platform), ['kube-apiserver', 'kubectl']];
   return platform.startsWith('linux') ? whole : { ...whole, programs, released: [], build: kubernetesBuild(release, programs) };
-}
-
-/**
- * @param {string} version
- * @param {string} platform
- * @param {string} program
- * @returns {ReleasedFile}
- */
-function kubernetesRelease(version, platform, program) {
-  const url = `https://dl.k8s.io/release/${version}/bin/${platform.replace('-', '/')}/${program}`;
-  return { url, checksumUrl: `${url}.sha256`, programs: { [program]: '' } };
 }
 
 /**

@@ -1,7 +1,8 @@
 // @ts-check
 /** Download locations and build instructions for what only hosts get, because Machines in Docker have Debian's: ctr, runc, CNI plugins. */
+import { cniPlugins as plugins, cniPluginsRelease, crictlRelease, runcRelease } from '../api/upstream.mjs';
 import { releaseOf, versions } from '../api/versions.mjs';
-import { containerdPart, slim } from './part-companions.mjs';
+import { containerdPart, networkPoliciesPart, problemDetectorPart, slim } from './part-companions.mjs';
 import { machineModules } from './part-modules.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
@@ -23,13 +24,12 @@ export function ctrPart(platform, version = versions.containerd) {
  */
 export function runcPart(platform, version = versions.runc) {
   const module = 'github.com/opencontainers/runc';
-  const at = `https://${module}/releases/download/${version}`;
   return {
     name: 'runc',
     version,
     platform,
     programs: ['runc'],
-    released: [{ url: `${at}/${platform.replace('linux-', 'runc.')}`, checksumUrl: `${at}/runc.sha256sum`, programs: { runc: '' } }],
+    released: [runcRelease(version, platform)],
     build: {
       set: { modules: { [module]: version } },
       packages: { runc: module },
@@ -47,14 +47,13 @@ export function runcPart(platform, version = versions.runc) {
  */
 export function crictlPart(platform) {
   const [version, module] = [versions.crictl, 'sigs.k8s.io/cri-tools'];
-  const url = `https://github.com/kubernetes-sigs/cri-tools/releases/download/${version}/crictl-${version}-${platform}.tar.gz`;
   const shared = machineModules(releaseOf());
   return {
     name: 'crictl',
     version,
     platform,
     programs: ['crictl'],
-    released: [{ url, checksumUrl: `${url}.sha256`, programs: { crictl: 'crictl' } }],
+    released: [crictlRelease(version, platform)],
     build: {
       set: { ...shared, modules: { ...shared.modules, [module]: version } },
       packages: { crictl: `${module}/cmd/crictl` },
@@ -63,13 +62,6 @@ export function crictlPart(platform) {
   };
 }
 
-/** The CNI plugins for Linux, by their folder in the module. */
-const plugins = {
-  main: ['bridge', 'dummy', 'host-device', 'ipvlan', 'loopback', 'macvlan', 'ptp', 'tap', 'vlan'],
-  ipam: ['dhcp', 'host-local', 'static'],
-  meta: ['bandwidth', 'firewall', 'portmap', 'sbr', 'tuning', 'vrf'],
-};
-
 /**
  * @param {string} platform
  * @param {string} [version]
@@ -77,7 +69,6 @@ const plugins = {
  */
 export function cniPluginsPart(platform, version = versions.cniPlugins) {
   const module = 'github.com/containernetworking/plugins';
-  const url = `https://${module}/releases/download/${version}/cni-plugins-${platform}-${version}.tgz`;
   const programs = Object.values(plugins).flat();
   const packages = Object.entries(plugins).flatMap(([folder, names]) => names.map((name) => [name, `${module}/plugins/${folder}/${name}`]));
   return {
@@ -85,7 +76,7 @@ export function cniPluginsPart(platform, version = versions.cniPlugins) {
     version,
     platform,
     programs,
-    released: [{ url, checksumUrl: `${url}.sha256`, programs: Object.fromEntries(programs.map((name) => [name, `./${name}`])) }],
+    released: [cniPluginsRelease(version, platform)],
     build: {
       set: { modules: { [module]: version } },
       packages: Object.fromEntries(packages),
@@ -95,7 +86,7 @@ export function cniPluginsPart(platform, version = versions.cniPlugins) {
 }
 
 /**
- * Returns the parts in the software file of a runtime's release.
+ * Returns the parts in the software file of a runtime's release, or of a program that only some hosts need and nobody releases.
  * @param {string} release such as runc-v1.5.3
  * @param {string} platform
  * @returns {Part[]}
@@ -106,6 +97,10 @@ export function runtimeParts(release, platform) {
   if (name === 'runc') return [runcPart(platform, version)].map(asReleased);
   if (name === 'cni-plugins') return [cniPluginsPart(platform, version)].map(asReleased);
   if (name === 'containerd') return [containerdPart(version, platform), ctrPart(platform, version)].map(asReleased);
+  const own = [networkPoliciesPart(platform), problemDetectorPart(platform)].filter(
+    (part) => part.name === name && part.version === version,
+  );
+  if (own.length > 0) return own;
   throw new RangeError(`--runtime ${release}: must be runc, containerd or cni-plugins with a release, such as runc-${versions.runc}`);
 }
 

@@ -83,7 +83,7 @@ export async function chooseSource(part) {
   if ((await findOnHost(part)) !== undefined) return { source: 'host' };
   const [file] = part.released;
   if (file === undefined) return { source: 'build' };
-  const why = await whyUnavailable(file);
+  const why = await whyUnavailable(file, part.platform);
   return why === undefined ? { source: 'release' } : { source: sourceAfterRelease(part), why };
 }
 
@@ -176,7 +176,7 @@ async function fetchPart({ part, source, why, go, work, log, detail, warn }) {
  * @param {{part: Part, into: string, detail: (text: string) => void}} task
  */
 async function downloadAll({ part, into, detail }) {
-  for (const file of part.released) await downloadRelease({ file, into, detail });
+  for (const file of part.released) await downloadRelease({ file, platform: part.platform, into, detail });
 }
 
 /**

@@ -16,17 +16,14 @@ import {
 } from './part-companions.mjs';
 import { kubectlPart, kubernetesPart, apiServerPart } from './part-kubernetes.mjs';
 import { cniPluginsPart, crictlPart, ctrPart, runcPart } from './part-runtime.mjs';
+import { pauseRelease } from '../api/upstream.mjs';
 import { versions } from '../api/versions.mjs';
 
 /** @typedef {import('../api/versions.mjs').KubernetesRelease} KubernetesRelease */
 /** @typedef {import('./part-modules.mjs').ModuleSet} ModuleSet */
 
-/**
- * @typedef {object} ReleasedFile
- * @property {string} url address of a program, or of a .tar.gz or .zip with programs
- * @property {string} checksumUrl address of a file with a single sha256, or with lines of `<sha256>  <file name>`
- * @property {Readonly<Record<string, string>>} programs path in the archive by program name; '' if the file itself is the program
- */
+/** @typedef {import('../api/upstream.mjs').ReleasedFile} ReleasedFile */
+/** @typedef {{image: import('../api/upstream.mjs').ReleasedImage, programs: ReleasedFile['programs']}} ImageWithPrograms */
 
 /**
  * @typedef {object} ModuleBuild
@@ -53,7 +50,7 @@ import { versions } from '../api/versions.mjs';
  * @property {string} version
  * @property {string} platform platform of the programs with Go's names, such as linux-amd64
  * @property {readonly string[]} programs
- * @property {readonly ReleasedFile[]} released official releases; empty if none has a checksum
+ * @property {readonly (ReleasedFile | ImageWithPrograms)[]} released official releases; empty if none has a digest
  * @property {PythonPackage} [pythonPackage] Python package that contains the released programs
  * @property {string} [condaPackage] package of conda-forge with the programs, and its version
  * @property {ModuleBuild} [build]
@@ -70,6 +67,7 @@ import { versions } from '../api/versions.mjs';
  */
 export function machineParts({ release, arch, probe, pause }) {
   const platform = `linux-${arch}`;
+  const releasedPause = { image: pauseRelease(release.pause), programs: { pause: 'pause' } };
   return [
     kubernetesPart(release, platform),
     etcdPart(release, platform),
@@ -79,7 +77,7 @@ export function machineParts({ release, arch, probe, pause }) {
     networkPoliciesPart(platform),
     problemDetectorPart(platform),
     crictlPart(platform),
-    { name: 'pause', version: pause, platform, programs: ['pause'], released: [], source: 'pause' },
+    { name: 'pause', version: pause, platform, programs: ['pause'], released: [releasedPause], source: 'pause' },
     { name: 'probe', version: probe, platform, programs: ['probe'], released: [], source: 'probe' },
   ];
 }

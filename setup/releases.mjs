@@ -1,52 +1,31 @@
 // @ts-check
-/** Downloads official releases and compares them with their published checksums. */
-import { createWriteStream } from 'node:fs';
+/** Takes programs out of official releases and images. */
 import { chmod, mkdir, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
-import { readVariable } from '../api/environment.mjs';
-import { sha256File } from '../config/software-files.mjs';
-import { describeUrl, download, DownloadError } from './download.mjs';
+import { DownloadError } from '../config/download.mjs';
+import { DigestError, downloadFile, readChecksum, resolveFile, resolveImage } from '../config/upstream.mjs';
 import { exitCodes, again, SetupProblem } from './problems.mjs';
-import { runCommand } from './run-command.mjs';
+import { runCommand, stopping } from './run-command.mjs';
 
-/** @typedef {import('./parts.mjs').ReleasedFile} ReleasedFile */
+/** @typedef {import('./parts.mjs').Part['released'][number]} Released */
+/** @typedef {{file: Released, platform: string, into: string, detail: (text: string) => void}} Task */
 
-/** Limits of each wait for data. The first is short, because a firewall may drop packets; the second long, because a mirror may fetch first. */
-const silenceMs = { checksum: 10_000, file: 120_000 };
-const longestChecksums = 1024 * 1024;
-
-/**
- * Returns where to download an official URL: with SLIPWAY_MIRROR, https://SITE/PATH becomes MIRROR/SITE/PATH.
- * One prefix serves all sites, so tests with a mirror run the code that users run.
- * @param {string} official
- * @throws {SetupProblem} if the variable is no URL
- */
-function locate(official) {
-  const mirror = readVariable('SLIPWAY_MIRROR')?.trim();
-  if (mirror === undefined) return new URL(official);
-  if (/^https?:\/\/[^?#]+$/.test(mirror) && URL.canParse(mirror)) {
-    return new URL(official.replace('https:/', () => mirror.replace(/\/+$/, '')));
-  }
-  throw new SetupProblem({
-    code: exitCodes.usage,
-    what: 'SLIPWAY_MIRROR must have the form https://[USER:PASSWORD@]HOST[/PATH]',
-    unchanged: 'nothing was downloaded or built',
-    next: ['correct it, or unset it', `then run: ${again}`],
-  });
-}
+const patience = { signal: stopping };
+const architectureOf = (/** @type {string} */ platform) => platform.replace(/.*-/, '');
 
 /**
- * Returns why a file cannot be downloaded, or undefined if it can. Asks for its checksum, which takes the same redirects.
- * @param {ReleasedFile} file
+ * Returns why a release cannot be downloaded, or undefined if it can. Asks for its checksum, which takes the same redirects.
+ * @param {Released} file
+ * @param {string} platform
  */
-export function whyUnavailable(file) {
-  return whyFailed(fetchChecksum(file));
+export function whyUnavailable(file, platform) {
+  return whyFailed('image' in file ? resolveImage(file.image, architectureOf(platform), patience) : readChecksum(file, patience));
 }
 
 /**
  * Waits for a download, and returns its URL and the cause if it has failed.
  * @param {Promise<unknown>} work
+ * @throws {SetupProblem} if a digest differs
  */
 export async function whyFailed(work) {
   try {
@@ -54,99 +33,65 @@ export async function whyFailed(work) {
     return undefined;
   } catch (error) {
     if (error instanceof DownloadError) return error.message;
-    throw error;
+    throw error instanceof DigestError ? checksumProblem(error) : error;
   }
 }
 
 /**
  * Downloads a release and extracts its programs into a folder.
- * @param {{file: ReleasedFile, into: string, detail: (text: string) => void}} wanted
+ * @param {Task} task
  * @throws {DownloadError} if the caller should use another source
- * @throws {SetupProblem} if the checksum differs
+ * @throws {DigestError}
  */
-export async function downloadRelease({ file, into, detail }) {
-  const [url, name] = [locate(file.url), basename(file.url)];
-  const expected = await fetchChecksum(file);
+export async function downloadRelease(task) {
+  const { file, into } = task;
   await mkdir(into, { recursive: true });
-  const partial = join(into, `.${name}.partial`);
-  const read = (/** @type {import('../config/http.mjs').Answer} */ { headers, body }) => {
-    const total = Number(headers['content-length'] ?? 0);
-    let received = 0;
-    body.on('data', (/** @type {Buffer} */ chunk) => {
-      received += chunk.length;
-      detail(`${name} ${total > 0 ? `${Math.round((received / total) * 100)} %` : `${Math.round(received / 1e6)} MB`}`);
-    });
-    return pipeline(body, createWriteStream(partial));
-  };
+  const path = join(into, '.download');
   try {
-    await download(url, { silenceMs: silenceMs.file, read });
-    const actual = await sha256File(partial);
-    if (actual !== expected) throw checksumProblem({ url: describeUrl(url), expected, actual });
-    await unpack({ file, partial, into });
+    await ('image' in file ? takeFromImage({ ...task, file }, path) : takeFromFile({ ...task, file }, path));
+    for (const [program, member] of Object.entries(file.programs)) {
+      await rename(member === '' ? path : join(into, member), join(into, program));
+      await chmod(join(into, program), 0o755);
+    }
   } finally {
-    await rm(partial, { force: true });
+    await rm(path, { force: true });
   }
 }
 
 /**
- * @param {{file: ReleasedFile, partial: string, into: string}} downloaded
+ * @param {Task & {file: import('./parts.mjs').ReleasedFile}} task
+ * @param {string} path
  */
-async function unpack({ file, partial, into }) {
+async function takeFromFile({ file, into, detail }, path) {
+  const onProgress = (/** @type {string} */ howFar) => detail(`${basename(file.url)} ${howFar}`);
+  await downloadFile({ url: file.url, digest: await resolveFile(file, patience) }, path, { ...patience, onProgress });
   const members = Object.values(file.programs).filter((member) => member !== '');
-  if (file.url.endsWith('.zip')) await runCommand('unzip', ['-q', partial, ...members, '-d', into]);
-  else if (members.length > 0) await runCommand('tar', ['--no-same-owner', '-xzf', partial, '-C', into, ...members]);
-  for (const [program, member] of Object.entries(file.programs)) {
-    await rename(member === '' ? partial : join(into, member), join(into, program));
-    await chmod(join(into, program), 0o755);
+  if (file.url.endsWith('.zip')) await runCommand('unzip', ['-q', path, ...members, '-d', into]);
+  else if (members.length > 0) await runCommand('tar', ['--no-same-owner', '-xzf', path, '-C', into, ...members]);
+}
+
+/**
+ * Reads an image's layers from the top, until it has found each program.
+ * @param {Task & {file: import('./parts.mjs').ImageWithPrograms}} task
+ * @param {string} path
+ */
+async function takeFromImage({ file: { image, programs }, platform, into, detail }, path) {
+  const missing = new Set(Object.values(programs));
+  const [, ...layers] = (await resolveImage(image, architectureOf(platform), patience)).blobs;
+  for (const layer of layers.toReversed()) {
+    await downloadFile(layer, path, { ...patience, onProgress: (howFar) => detail(`${basename(image.name)} ${howFar}`) });
+    const members = (await runCommand('tar', ['-tf', path])).split('\n').filter((name) => missing.delete(name.replace(/^\.\//, '')));
+    if (members.length > 0) await runCommand('tar', ['--no-same-owner', '-xf', path, '-C', into, ...members]);
+    if (missing.size === 0) return;
   }
+  throw new DownloadError(`${image.name}: it has no /${[...missing].join(', /')}`);
 }
 
-/**
- * @param {ReleasedFile} file
- * @throws {DownloadError}
- */
-async function fetchChecksum(file) {
-  const [url, name] = [locate(file.checksumUrl), basename(file.url)];
-  const found = findChecksum(await download(url, { silenceMs: silenceMs.checksum, read: readChecksums }), name);
-  if (found === undefined) throw new DownloadError(`${describeUrl(url)}: it has no checksum of ${name}`);
-  return found;
-}
-
-/**
- * Reads a checksum file, up to a size limit, because a proxy may send an arbitrarily large page instead. Real files have at most about a
- * hundred lines.
- * @param {import('../config/http.mjs').Answer} answer
- */
-async function readChecksums({ body }) {
-  let text = '';
-  for await (const chunk of body) {
-    text += String(chunk);
-    if (text.length > longestChecksums) break;
-  }
-  return text;
-}
-
-/**
- * Returns the sha256 of a file from a checksum file, which contains either a single digest or lines of `<digest>
- * <name>`.
- * @param {string} text
- * @param {string} name
- * @returns {string | undefined}
- */
-export function findChecksum(text, name) {
-  const lines = text.split('\n').map((line) => line.trim().split(/\s+\*?/));
-  const lone = lines[0];
-  if (lone?.length === 1 && /^[0-9a-f]{64}$/.test(lone[0] ?? '')) return lone[0];
-  return lines.find(([digest, file]) => /^[0-9a-f]{64}$/.test(digest ?? '') && basename(file ?? '') === name)?.[0];
-}
-
-/**
- * @param {{url: string, expected: string, actual: string}} facts
- */
-function checksumProblem({ url, expected, actual }) {
+/** @param {DigestError} cause */
+function checksumProblem(cause) {
   return new SetupProblem({
     code: exitCodes.checksum,
-    what: `${url} does not match its published checksum: expected ${expected}, got ${actual}`,
+    what: cause.message,
     unchanged: 'the download was deleted; nothing was installed',
     next: ['try again later: a proxy may have changed or cut the file', `then run: ${again}`],
   });

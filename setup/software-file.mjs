@@ -6,12 +6,13 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { createGunzip } from 'node:zlib';
+import { containerdConfig, originFolder, places, sharedFiles } from '../api/upstream.mjs';
 import { versions } from '../api/versions.mjs';
 import { findSoftwareFiles, nameSoftwareFile } from '../config/software-files.mjs';
 import { cacheDir, softwareDir } from '../config/tool-paths.mjs';
 import { contentHash } from './content-hash.mjs';
 import { imageConfig, imageRecipes } from './image-recipes.mjs';
-import { programPath } from './part-sources.mjs';
+import { originOf, programPath } from './part-sources.mjs';
 import { describeLibrary, describePart, renderSbom } from './sbom.mjs';
 import { writeImages } from './software-images.mjs';
 import { writeTar } from './tar-files.mjs';
@@ -34,37 +35,7 @@ const softwareOf = ({ release, arch, runtime }) => ({ version: runtime ?? releas
 const rootfs = fileURLToPath(new URL('../node-image/rootfs', import.meta.url));
 
 /** Raise it when this file or software-images.mjs writes something else, so that set-up replaces existing software files. */
-const revision = 3;
-
-/**
- * Folder on a host for the programs of each part; all of them, unless `only` names some. The runtime has folders of its own, so that it
- * replaces nothing that the host's owner has installed.
- * @type {Readonly<Record<string, {folder: string, only?: readonly string[]}>>}
- */
-const places = {
-  kubernetes: { folder: 'usr/bin', only: ['kubeadm', 'kubelet', 'kubectl'] },
-  etcd: { folder: 'usr/bin', only: ['etcdctl', 'etcdutl'] },
-  'node-problem-detector': { folder: 'usr/bin' },
-  containerd: { folder: 'opt/slipway/bin' },
-  ctr: { folder: 'opt/slipway/bin' },
-  crictl: { folder: 'opt/slipway/bin' },
-  runc: { folder: 'opt/slipway/bin' },
-  'cni-plugins': { folder: 'opt/slipway/cni' },
-};
-
-/** Files that hosts share with the Machine image. */
-const sharedFiles = [
-  'usr/lib/slipway/pod-network',
-  'etc/sysctl.d/90-slipway.conf',
-  ...[
-    'kubelet.service',
-    'kubelet.service.d/10-kubeadm.conf',
-    'node-problem-detector.service',
-    'slipway-pod-network.path',
-    'slipway-pod-network.service',
-  ].map((name) => `etc/systemd/system/${name}`),
-];
-const containerdConfig = 'etc/containerd/config.toml';
+const revision = 4;
 
 /**
  * Returns the text of a software file's first entry: the versions of its parts, and a digest of its other inputs.
@@ -74,7 +45,7 @@ async function describeContent({ release, arch, parts, runtime }) {
   const lines = parts.map(({ name, version }) => `${name} ${version}\n`);
   if (runtime !== undefined) return lines.join('');
   const images = imageRecipes(release).map((image) => ({ image, config: imageConfig(image, arch) }));
-  const inputs = await contentHash({ base: rootfs, paths: [...sharedFiles, containerdConfig], values: { revision, places, images } });
+  const inputs = await contentHash({ base: rootfs, paths: [...sharedFiles, containerdConfig.from], values: { revision, places, images } });
   return [...lines, `inputs ${inputs}\n`].join('');
 }
 
@@ -88,6 +59,13 @@ export async function findCurrentFile(wanted) {
   const firstChunk = pipeline(createReadStream(path), createGunzip(), () => undefined).take(1);
   const start = Buffer.concat(await firstChunk.toArray().catch(() => []));
   return start.includes(await describeContent(wanted)) ? path : undefined;
+}
+
+const fromRootfs = (/** @type {string} */ name) => ({ name, from: join(rootfs, name) });
+
+/** @param {import('./parts.mjs').Part} part */
+async function describeOrigin(part) {
+  return { name: `${originFolder}/${part.name}`, content: `source=software file\nvia=${await originOf(part)}\n` };
 }
 
 /**
@@ -105,21 +83,23 @@ export async function writeSoftwareFile({ log, detail, ...wanted }) {
   // The partial file is written in `folder`, because `rename` fails if `work` is on another file system.
   const file = join(folder, '.partial.tgz');
   const software = softwareOf(wanted);
-  const forKubernetes = async () => {
-    const config = (await readFile(join(rootfs, containerdConfig), 'utf8')).replace('@PAUSE@', release.pause);
-    detail('container images');
-    const { path, debian } = await writeImages({ release, arch, parts, work, log });
-    const entries = [
-      { name: 'usr/lib/slipway/containerd.toml', content: config },
-      ...sharedFiles.map((name) => ({ name, from: join(rootfs, name) })),
-      ...programs,
-      { name: 'var/lib/slipway/host/images.tar', from: path },
-    ];
-    return { suffix: '', entries, debian };
+  const withKubernetes = async () => {
+    const config = (await readFile(join(rootfs, containerdConfig.from), 'utf8')).replace('@PAUSE@', release.pause);
+    return [{ name: containerdConfig.to, content: config }, ...sharedFiles.map(fromRootfs)];
   };
   try {
-    const { suffix, entries, debian } =
-      wanted.runtime === undefined ? await forKubernetes() : { suffix: `-${parts[0]?.name}`, entries: programs, debian: [] };
+    detail('container images');
+    const recipes = imageRecipes(release).filter(({ files }) => parts.some(({ name }) => name === Object.values(files)[0]?.part));
+    const { path: images, debian } = await writeImages({ recipes, arch, parts, work, log });
+    const suffix = wanted.runtime === undefined ? '' : `-${parts[0]?.name}`;
+    const entries = [
+      ...(wanted.runtime === undefined
+        ? await withKubernetes()
+        : sharedFiles.filter((name) => name.endsWith(`/${parts[0]?.name}.service`)).map(fromRootfs)),
+      ...(await Promise.all(parts.map(describeOrigin))),
+      ...programs,
+      ...(recipes.length === 0 ? [] : [{ name: 'var/lib/slipway/host/images.tar', from: images }]),
+    ];
     const components = [];
     for (const part of parts) components.push(await describePart(part));
     const packages = debian.map((each) => describeLibrary(each, 'deb/debian', `?arch=${arch}&distro=debian-${versions.debianNumber}`));

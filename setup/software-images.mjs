@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { versions } from '../api/versions.mjs';
 import { sha256File } from '../config/software-files.mjs';
-import { imageConfig, imageRecipes, labelsOf } from './image-recipes.mjs';
+import { imageConfig, labelsOf } from './image-recipes.mjs';
 import { downloadDebian } from './download-debian.mjs';
 import { findProgram } from './part-sources.mjs';
 import { readTar, writeTar } from './tar-files.mjs';
@@ -36,12 +36,13 @@ const fieldOf = (/** @type {string} */ record, /** @type {string} */ name) => ne
 const authorities = { name: 'etc/ssl/certs/ca-certificates.crt', content: `${rootCertificates.join('\n')}\n` };
 
 /**
- * Writes all images of a Kubernetes version as one tar in the OCI image layout, and returns its path and the Debian packages in them.
- * @param {{release: import('../api/versions.mjs').KubernetesRelease, arch: string, work: string, log: string,
+ * Writes images as one tar in the OCI image layout, and returns its path and the Debian packages in them.
+ * @param {{recipes: readonly import('./image-recipes.mjs').ImageRecipe[], arch: string, work: string, log: string,
  *   parts: readonly import('./parts.mjs').Part[]}} task
  */
-export async function writeImages({ release, arch, parts, work, log }) {
-  const packages = await downloadDebian({ packages: networkPackages, arch, work: join(work, 'debian'), log });
+export async function writeImages({ recipes, arch, parts, work, log }) {
+  const needsDebian = recipes.some(({ networkTools }) => networkTools);
+  const packages = !needsDebian ? [] : await downloadDebian({ packages: networkPackages, arch, work: join(work, 'debian'), log });
   const files = (await Promise.all(packages.map(({ tar }) => readTar(tar)))).flat().filter(({ name }) => !unused.test(name));
   const debian = packages.map(({ record }) => ({ record, name: fieldOf(record, 'Package'), version: fieldOf(record, 'Version') }));
   const records = debian.map(({ name, record }) => ({ name: `var/lib/dpkg/status.d/${name}`, content: record }));
@@ -82,7 +83,7 @@ export async function writeImages({ release, arch, parts, work, log }) {
     return { ...manifest, annotations: { 'io.containerd.image.name': image.name } };
   };
 
-  const manifests = await Promise.all(imageRecipes(release).map(writeImage));
+  const manifests = await Promise.all(recipes.map(writeImage));
   const path = join(work, 'images.tar');
   await writeTar(path, [
     { name: 'oci-layout', content: JSON.stringify({ imageLayoutVersion: '1.0.0' }) },

@@ -56,7 +56,7 @@ export async function planSteps(found, kubernetesVersion) {
   if (!found.postgresql) requirePostgresqlInstallable(postgresqlFacts());
   if (!found.shellcheck) requireShellcheckInstallable(postgresqlFacts());
   if (!found.browser) requireInstallable(browserFacts());
-  if (found.missingSoftware !== undefined) await findApt();
+  if (found.missingSoftware !== undefined && found.missingSoftware.runtime === undefined) await findApt();
   // The plan depends on what can be downloaded, and downloads need a package.
   if (!found.packages) {
     checkDisks(await measureDisks(estimateBytes(npm), { go: (await findGo()).caches, engine: undefined }));
@@ -183,7 +183,7 @@ export async function removeLeftWork() {
 async function planGo(toBuild) {
   const { go, found, caches } = await findGo();
   const needsGo = toBuild.length > 0 && go === undefined;
-  const why = needsGo ? await whyUnavailable(goRelease()) : undefined;
+  const why = needsGo ? await whyUnavailable(goRelease(), platformOf()) : undefined;
   if (why !== undefined) throw goProblem({ found, minimum: versions.go, why });
   return { needsGo, caches };
 }

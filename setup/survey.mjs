@@ -3,22 +3,24 @@
  * Finds out what is installed and what is missing. Changes nothing, and takes a fraction of a second if nothing is
  * missing.
  */
+import { release as kernelRelease } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { hostParts, machineParts, softwareParts } from './parts.mjs';
 import { platformOf, softwareDir } from '../config/tool-paths.mjs';
-import { haproxyImage, nodeImage, releaseOf } from '../api/versions.mjs';
+import { haproxyImage, nodeImage, releaseOf, versions } from '../api/versions.mjs';
 import { findBrowser } from './browser.mjs';
 import { contentHash } from './content-hash.mjs';
 import { engineState, imageContent } from './docker-cli.mjs';
 import { loadBalancerContent } from './load-balancer-image.mjs';
 import { leanParts, machineContent } from './machine-image.mjs';
 import { packagesPresent } from './npm-packages.mjs';
+import { releasedPoliciesPart } from './part-companions.mjs';
 import { runtimeParts } from './part-runtime.mjs';
 import { isPresent } from './part-sources.mjs';
 import { findPostgresql } from './postgresql.mjs';
 import { findCurrentFile, leanSoftwareDir } from './software-file.mjs';
-import { foldersOnPath, isProgram } from './run-command.mjs';
+import { foldersOnPath, isProgram, tryCommand } from './run-command.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
 
@@ -42,14 +44,14 @@ export const checkout = fileURLToPath(new URL('..', import.meta.url)).replace(/\
 
 /**
  * What `survey` checks. With `hostsArch`, it also checks the software file for hosts of that architecture: Kubernetes', or that of `runtime`.
- * @typedef {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'forDemo' | 'isLean' | 'kubernetesVersion'> & {hostsArch?: string, runtime?: string}} Target
+ * @typedef {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'forDemo' | 'isLean' | 'kubernetesVersion'> & {check?: boolean, hostsArch?: string, runtime?: string}} Target
  */
 
 /**
  * @param {Target} wanted
  * @returns {Promise<Survey>}
  */
-export async function survey({ only, forDemo, isLean, kubernetesVersion, hostsArch, runtime }) {
+export async function survey({ only, forDemo, isLean, kubernetesVersion, hostsArch, runtime, check = false }) {
   const release = releaseOf(kubernetesVersion);
   const engineNeeded = only.has('docker') || only.has('image');
   const [packages, engine] = await Promise.all([
@@ -87,7 +89,8 @@ export async function survey({ only, forDemo, isLean, kubernetesVersion, hostsAr
       ])
     : [true, true];
   const software = hostsArch === undefined ? undefined : await surveySoftware({ release, arch: hostsArch, runtime }, isLean);
-  const described = describeParts([...(machineImage ? [] : parts), ...(software?.missing?.parts ?? [])]);
+  const ofImage = machineImage || !ready || check ? parts : await preferReleased(parts, engine);
+  const described = describeParts([...(machineImage ? [] : ofImage), ...(software?.missing?.parts ?? [])]);
   return {
     packages,
     engine,
@@ -97,7 +100,7 @@ export async function survey({ only, forDemo, isLean, kubernetesVersion, hostsAr
     missingTools: tools.filter(({ present }) => !present).map(({ part }) => part),
     machineImage,
     loadBalancerImage,
-    machineParts: parts,
+    machineParts: ofImage,
     missingSoftware: software?.missing,
     missingMachineParts: described.filter(({ present }) => !present).map(({ part }) => part),
     lines: [
@@ -131,6 +134,20 @@ async function surveySoftware({ release, arch, runtime }, isLean) {
   const path = await findCurrentFile(wanted);
   const line = { name: 'software for hosts', present: path !== undefined, detail: path ?? `${runtime ?? release.kubernetes}, ${arch}` };
   return { line, missing: path === undefined ? wanted : undefined };
+}
+
+/**
+ * Takes upstream's kube-network-policies instead of compiling Slipway's, if the engine's kernel can run it.
+ * @param {readonly Part[]} parts
+ * @param {{kernel: string}} engine
+ */
+async function preferReleased(parts, { kernel }) {
+  const changed = parts.find(({ name }) => name === 'kube-network-policies');
+  if (changed === undefined || isPresent(changed)) return parts;
+  const look = ['-c', 'gzip -dc /proc/config.gz || cat "/boot/config-$(uname -r)"'];
+  const inEngine = ['run', '--rm', `debian:${versions.debian}-slim`, 'sh', ...look];
+  const config = await (kernel === kernelRelease() ? tryCommand('sh', look) : tryCommand('docker', inEngine, { timeoutMs: 300_000 }));
+  return /^CONFIG_NFT_QUEUE=[ym]$/m.test(config ?? '') ? parts.with(parts.indexOf(changed), releasedPoliciesPart(changed.platform)) : parts;
 }
 
 /**

@@ -4,7 +4,7 @@ import { backupManifest, backupSecrets, headerSchema } from './schemas/backup.ts
 import { clusterRecord, clusterRevision } from './schemas/cluster-record.ts';
 import { clusterState } from './schemas/cluster-state.ts';
 import { fleetState } from './schemas/fleet.ts';
-import { host, hostClaim, hostCommands, hostKeys, hostMove, probe } from './schemas/hosts.ts';
+import { host, hostClaim, hostCommands, hostKeys, hostMove, probe, softwareChoice } from './schemas/hosts.ts';
 import { journalEntry } from './schemas/journal.ts';
 import { backupKeySchema, keyMarkSchema, keyRingSchema, pkiSchema, sshKeySchema } from './schemas/keys.ts';
 import { kubeconfigRecordSchema } from './schemas/kubeconfigs.ts';
@@ -39,6 +39,7 @@ const definitions = {
   poolSeen: { schema: pools.seen, key: /^pools\/[^/]+\/seen\.json$/ },
   poolGone: { schema: pools.gone, key: /^pools\/[^/]+\/gone\.json$/ },
   releasedMachine: { schema: pools.released, key: /^released-machines\// },
+  software: { schema: softwareChoice, key: /^software\// },
   addressClaim: { schema: notes.addressClaim, key: /^claims\// },
   providerHost: { schema: notes.providerHost, key: /^provider-hosts\// },
   seed: { schema: notes.seed, key: /^seeds\// },

@@ -9,12 +9,16 @@ import type { Store } from '../activities/seams/store.ts';
 import { createBackupCopies } from '../activities/store/backup-copies.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
 import { createBackupSchedules } from '../activities/temporal/backup-schedules.ts';
-import { toolPath } from '../config/tool-paths.mjs';
+import { platformOf, toolPath } from '../config/tool-paths.mjs';
 import { backupScheduleId } from '../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
-import type { ServerTools } from '../activities/backup-server/serve-backup.ts';
+import { etcdRelease, kubernetesRelease } from '../api/upstream.mjs';
+import { releaseOf } from '../api/versions.mjs';
+import { readChecksum } from '../config/upstream.mjs';
+import { setUp } from './set-up.ts';
+import type { ServerTools, ToolDownloads } from '../activities/backup-server/serve-backup.ts';
 
 export async function composeBackups(config: DestinationConfig, client: Client, store: Store, box: SecretBox) {
   const destination = await createDestination(config, store);
@@ -30,7 +34,15 @@ export async function composeBackups(config: DestinationConfig, client: Client, 
   });
   const retired = createRetiredKeys(store, destination);
   const keys = createBackupKeys({ store, box, now: Date.now });
-  return { destination, catalog: createBackupCatalog(destination), keys, retired, schedules, copies: createBackupCopies(store) };
+  return {
+    destination,
+    catalog: createBackupCatalog(destination),
+    keys,
+    retired,
+    schedules,
+    copies: createBackupCopies(store),
+    toolDownloads,
+  };
 }
 
 async function createDestination(config: DestinationConfig, store: Store): Promise<BackupDestination> {
@@ -45,3 +57,13 @@ export function serverTools(kubernetesVersion: string): ServerTools {
   const path = (name: keyof ServerTools): string => toolPath(name, { kubernetesVersion });
   return { etcd: path('etcd'), etcdctl: path('etcdctl'), etcdutl: path('etcdutl'), 'kube-apiserver': path('kube-apiserver') };
 }
+
+/** Downloads those programs when a backup is first verified or opened. It starts no build, which could take a quarter of an hour. */
+const toolDownloads: ToolDownloads = {
+  async isOffered(program, version) {
+    const file =
+      program === 'etcd' ? etcdRelease(releaseOf(version).etcd, platformOf()) : kubernetesRelease(version, platformOf(), program);
+    return readChecksum(file, { triesOnce: true }).then(Boolean, () => false);
+  },
+  download: (program, version) => setUp(['--only', program, '--kubernetes-version', version]),
+};

@@ -1,13 +1,17 @@
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type Docker from 'dockerode';
 import { listClaimedHosts } from '../activities/docker/claims.ts';
 import { createEngineImages, type EngineImages } from '../activities/hosts/engine-images.ts';
 import { createInventory, type Inventory } from '../activities/hosts/inventory.ts';
 import { createHostSoftware, type HostSoftware } from '../activities/hosts/software.ts';
+import { createSoftwareFiles } from '../activities/hosts/software-files.ts';
 import type { CommandRunner } from '../activities/seams/command-runner.ts';
 import type { Store } from '../activities/seams/store.ts';
 import { createSshCommandRunner } from '../activities/ssh/command-runner.ts';
+import { createClusterRecords } from '../activities/store/cluster-records.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
+import { readVariable } from '../api/environment.mjs';
 import { findSoftwareFiles, sha256File } from '../config/software-files.mjs';
 import { cacheDir, softwareDir } from '../config/tool-paths.mjs';
 import { setUp } from './set-up.ts';
@@ -30,14 +34,23 @@ export function createHostAccess(deps: {
       findJump: async ({ machineUid: host }) => inventory.findJump((await inventory.find(host)).host),
     },
   });
-  const files = createHostSoftware({
+  const files = createSoftwareFiles({
     folder: softwareDir(),
     findFiles: findSoftwareFiles,
     digestOf: sha256File,
     programsOf: (version) => join(cacheDir(), 'kubernetes', version),
     setUp,
   });
-  return { inventory, runner, software: { ...files, ...createEngineImages({ docker, folder: join(cacheDir(), 'hosts') }) } };
+  const software = createHostSoftware({
+    files,
+    store,
+    records: createClusterRecords(store),
+    isFileOnly: readVariable('SLIPWAY_SOFTWARE') === 'file',
+    downloads: join(cacheDir(), 'downloads'),
+    rootfs: fileURLToPath(new URL('../node-image/rootfs', import.meta.url)),
+    digestOf: sha256File,
+  });
+  return { inventory, runner, software: { ...software, ...createEngineImages({ docker, folder: join(cacheDir(), 'hosts') }) } };
 }
 
 /** Returns whether the installation has hosts or pools, and no cluster in Docker. */

@@ -20,7 +20,28 @@ import { FinalError } from '../runtime/final-error.ts';
 /** Paths of one Kubernetes version's programs on this host. */
 export type ServerTools = EtcdTools & { readonly 'kube-apiserver': string };
 
-export type ServingDeps = Pick<Services, 'catalog' | 'keys' | 'box'> & { readonly toolsOf: (kubernetesVersion: string) => ServerTools };
+/** Gets etcd's programs, or those and the API server. */
+export type ToolDownloads = {
+  readonly isOffered: (program: 'etcd' | 'kube-apiserver', kubernetesVersion: string) => Promise<boolean>;
+  readonly download: (program: 'etcd' | 'kube-apiserver', kubernetesVersion: string) => Promise<unknown>;
+};
+
+type Tools = { readonly toolsOf: (kubernetesVersion: string) => ServerTools; readonly toolDownloads?: ToolDownloads };
+export type ServingDeps = Pick<Services, 'catalog' | 'keys' | 'box'> & Tools;
+
+/** Returns the programs of a version. First downloads `program` if it is missing and its site offers it. */
+export async function provideTools(
+  { toolsOf, toolDownloads }: Tools,
+  program: 'etcd' | 'kube-apiserver',
+  version: string,
+): Promise<ServerTools> {
+  const tools = toolsOf(version);
+  if (![tools.etcd, tools[program]].every(existsSync) && (await toolDownloads?.isOffered(program, version))) {
+    reportProgress({ phase: `downloading ${program}` });
+    await toolDownloads?.download(program, version);
+  }
+  return tools;
+}
 
 /** `key` is an exported key file, sealed by the CLI. Undefined: the store's keys. */
 export type BackupReference = { readonly cluster: string; readonly id: string; readonly key?: string };
@@ -30,16 +51,14 @@ export class BackupNotOpenedError extends FinalError {
   override readonly name = 'BackupNotOpenedError';
 }
 
+const isSupported = (version: string): boolean => supportedMinors().includes(version.replace(/\.\d+$/, ''));
+
 /** Returns why this host cannot run the servers of a version. Undefined: it can. */
-export async function findObstacle(
-  { toolsOf }: Pick<ServingDeps, 'toolsOf'>,
-  version: string,
-  snapshotBytes = 0,
-): Promise<string | undefined> {
-  if (!supportedMinors().includes(version.replace(/\.\d+$/, ''))) return `this Slipway has no programs for Kubernetes ${version}`;
+export async function findObstacle({ toolsOf, toolDownloads }: Tools, version: string, snapshotBytes = 0): Promise<string | undefined> {
+  if (!isSupported(version)) return `this Slipway has no programs for Kubernetes ${version}`;
   const missing = Object.entries(toolsOf(version)).flatMap(([name, path]) => (existsSync(path) ? [] : name));
   const obstacle =
-    missing.length === 0
+    missing.length === 0 || (await toolDownloads?.isOffered('kube-apiserver', version))
       ? await findLackOfRoom(snapshotBytes)
       : `Kubernetes ${version} lacks ${missing.join(', ')}. Run there: slipway setup --only kube-apiserver --kubernetes-version ${version}`;
   return obstacle && `on the worker's host ${hostname()}, ${obstacle}`;
@@ -71,7 +90,8 @@ export async function serveBackup<T>(
     throw new NotSimulatedError(backup.etcd.machine, 'no real API server can read its backup');
   }
   const { version, settingsOf } = instead ?? { version: backup.kubernetesVersion, settingsOf: settingsOfBackup };
-  const obstacle = await findObstacle(deps, version, backup.etcd.bytes);
+  if (isSupported(version)) await provideTools(deps, 'kube-apiserver', version);
+  const obstacle = await findObstacle({ toolsOf: deps.toolsOf }, version, backup.etcd.bytes);
   if (obstacle !== undefined) throw new BackupNotOpenedError(obstacle);
   const keys = key === undefined ? await deps.keys.list() : unsealKeys(deps.box, key);
 

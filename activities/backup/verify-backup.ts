@@ -18,7 +18,7 @@ export async function verifyBackup(
     /** Size of the backup object in bytes. */
     readonly bytes: number;
     /** Returns the paths of etcd's programs for a Kubernetes version. If this field is undefined, the backup gets no test restore. */
-    readonly restore: ((kubernetesVersion: string) => EtcdTools) | undefined;
+    readonly restore: ((kubernetesVersion: string) => EtcdTools | Promise<EtcdTools>) | undefined;
     readonly signal: AbortSignal;
     readonly onPhase: (phase: string) => void;
   },
@@ -35,7 +35,7 @@ export async function verifyBackup(
     throw new NotSimulatedError(expected.machine, 'the backup is intact, but it is simulated, so a real etcd cannot restore it');
   }
   onPhase(`restoring ${where} into a temporary etcd`);
-  const tools = restore(kubernetesVersion);
+  const tools = await restore(kubernetesVersion);
   return { ...verified, restored: await restoreThrowaway({ scratch, tools, kubernetesVersion, expected, where, signal }) };
 }
 

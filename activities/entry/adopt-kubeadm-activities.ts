@@ -47,28 +47,24 @@ export function createAdoptKubeadmActivities(
     const isManaged = await deps.isManaged(name);
     const isTaken = isManaged || (record !== undefined && record.identity.uid !== claimedAs);
     const found = decideAdoption(facts, { name, versions: knownReleases, ...defined({ accept, uid: isTaken ? undefined : claimedAs }) });
-    const others = [...(isTaken ? [taken(name)] : []), ...findMissingSoftware(facts)];
+    const others = [...(isTaken ? [taken(name)] : []), ...(await findMissingSoftware(facts))];
     const adoption: KubeadmAdoption = others.length === 0 ? found : { ...found, action: 'refuse', reasons: [...found.reasons, ...others] };
     return { name, facts, adoption };
   };
 
-  const findMissingSoftware = ({ cluster }: KubeadmFacts): readonly Obstacle[] => {
+  const findMissingSoftware = async ({ cluster }: KubeadmFacts): Promise<readonly Obstacle[]> => {
     const wanted = [...new Set(cluster?.nodes.map(({ version }) => version))];
-    return wanted
-      .filter((version) => !isThere(version))
-      .map((version) => ({
-        message: `the software for new Machines of Kubernetes ${version} is not installed on this host`,
-        next: `slipway setup --kubernetes-version ${version}`,
-      }));
+    return (await Promise.all(wanted.map(whyMissing))).flat();
   };
 
-  const isThere = (version: string): boolean => {
+  const whyMissing = async (version: string): Promise<readonly Obstacle[]> => {
     try {
-      software.check(version);
-      return true;
+      await software.check(version);
+      return [];
     } catch (error) {
-      if (error instanceof VersionNotAvailableError) return false;
-      throw error;
+      if (!(error instanceof VersionNotAvailableError)) throw error;
+      const message = `the software for new Machines of Kubernetes ${version} cannot be downloaded, and is not installed on this host`;
+      return [{ message, next: `slipway setup --only hosts --kubernetes-version ${version}` }];
     }
   };
 

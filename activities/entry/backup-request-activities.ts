@@ -42,7 +42,7 @@ export function createBackupRequestActivities(
   }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'retired' | 'schedules' | 'drills' | 'copies' | 'box' | 'now'> & {
     readonly records: Pick<Services['records'], 'findByName'>;
   },
-  etcdTools: (kubernetesVersion: string) => EtcdTools,
+  etcdTools: (kubernetesVersion: string) => Promise<EtcdTools>,
 ) {
   /**
    * Marks a backup as damaged at its destination. If the mark cannot be written, for example on a read-only disk, only reports that as

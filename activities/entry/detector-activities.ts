@@ -7,10 +7,11 @@ import type { Services } from '../services/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
 import { onHostQueue } from '../runtime/placement.ts';
+import { machineOf } from './infrastructure-activities.ts';
 
 const atOnce = 10;
 
-export function createDetectorActivities({ bootstrapper, workload }: Services) {
+export function createDetectorActivities({ bootstrapper, provider, workload }: Services) {
   return onHostQueue({
     /**
      * Runs node-problem-detector on each Machine, or stops it if `detector` is undefined. Skips Machines whose settings are unchanged,
@@ -30,6 +31,9 @@ export function createDetectorActivities({ bootstrapper, workload }: Services) {
           turn.map(async (machine) => {
             const forget = (types: readonly string[]): Promise<void> =>
               workload.forgetConditions(apiAccess(request), machine.name, types, signal);
+            const onProgress = (waitingFor: string): void => reportProgress({ phase: 'node-problem-detector', waitingFor });
+            if (detector !== undefined)
+              await provider.machines.installDetector?.({ ...machineOf({ ...request, machine }), onProgress }, signal);
             const notRunning = await bootstrapper.configureDetector(sshTarget({ cluster, machine }), detector, { signal, forget });
             left.push(...notRunning.map((what) => `Machine ${machine.name}: ${what}`));
           }),

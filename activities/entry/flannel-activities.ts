@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
-import { flannelImage, networkPoliciesImage } from '../../api/versions.mjs';
 import {
   decideFlannelRestore,
   decideFlannelUpgrade,
   imagesToFetch,
   imagesToInstall,
+  pinnedImages,
   type FlannelChange,
   type FlannelFacts,
   type FlannelImages,
@@ -22,8 +22,6 @@ import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { copiesAtOnce } from './software-activities.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
 import { onHostQueue } from '../runtime/placement.ts';
-
-const pinned = { flannel: flannelImage, policies: networkPoliciesImage };
 
 type Dependencies = {
   readonly provider: { readonly images: Pick<Images, 'list' | 'carry'> };
@@ -61,7 +59,7 @@ export function createFlannelActivities({ provider, workload, isOnHosts = async 
   const list = (task: MachineTask): Promise<readonly string[]> => provider.images.list(machineOf(task), cancellationSignal());
   const look = async (task: MachineTask): Promise<FlannelFacts> => {
     const [running, available] = await Promise.all([readRunning(task), list(task)]);
-    return { running, available, pinned };
+    return { running, available, pinned: pinnedImages(available) };
   };
   /** Returns those of `images` that it has not copied. */
   const copy = async ({ cluster, allocation, machine }: MachineTask, from: Machine, images: readonly string[]) => {
@@ -78,7 +76,8 @@ export function createFlannelActivities({ provider, workload, isOnHosts = async 
       const running = await readRunning(request);
       // Asks the Machine only for a new container, because a Machine that is down must not block other changes of the add-ons.
       const isComplete = running !== undefined && (!hasPolicies || running.policies !== undefined);
-      const images = imagesToInstall({ running, available: isComplete ? [] : await list(request), pinned }, hasPolicies);
+      const available = isComplete ? [] : await list(request);
+      const images = imagesToInstall({ running, available, pinned: pinnedImages(available) }, hasPolicies);
       await workload.apply(apiAccess(request), objectsOf(request, images, await isOnHosts(request.cluster)), cancellationSignal());
     },
 

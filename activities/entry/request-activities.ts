@@ -22,7 +22,7 @@ import { sshTarget } from '../ssh/ssh-target.ts';
 import { type Router, ignoreAway, isOverSsh, toReferredCluster, withRoutes } from '../runtime/placement.ts';
 import { createSshKey } from '../pki/ssh-keys.ts';
 import { lendKey } from '../hosts/host-of-machine.ts';
-import { type RunningSoftware, readSoftwareScript, parseSoftware } from '../../domain/version/running-software.ts';
+import { type RunningSoftware, readSoftwareScript, parseOrigins, parseSoftware } from '../../domain/version/running-software.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 type MachineReference = SshReach & { readonly name: string; readonly uid: string };
@@ -132,7 +132,7 @@ export function createRequestActivities(
             signal: AbortSignal.any([signal, AbortSignal.timeout(5_000)]),
             timeoutMs: 5_000,
           });
-          return { running: parseSoftware(stdout) };
+          return { running: parseSoftware(stdout), origins: parseOrigins(stdout) };
         } catch (error) {
           signal.throwIfAborted();
           return { running: {}, unknown: error instanceof Error ? error.message : String(error) };

@@ -30,7 +30,8 @@ type RiskRequest = ClusterScope & {
 };
 
 export function createRiskActivities(
-  deps: Pick<Services, 'workload' | 'maintenance' | 'bootstrapper' | 'secrets' | 'box' | 'now'> & Pick<ServingDeps, 'toolsOf'>,
+  deps: Pick<Services, 'workload' | 'maintenance' | 'bootstrapper' | 'secrets' | 'box' | 'now'> &
+    Pick<ServingDeps, 'toolsOf' | 'toolDownloads'>,
 ) {
   const { workload, maintenance, bootstrapper } = deps;
   const observe = createObserver({ now: deps.now, patienceMs: 8000 });

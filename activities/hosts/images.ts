@@ -12,6 +12,7 @@ import { hostTarget } from './host-target.ts';
 import type { HostDeps } from './inventory.ts';
 import { answers, createRunOnHost, createSendToHost, findArchitecture, requireSuccess } from './run-on-host.ts';
 import type { HostSoftware } from './software.ts';
+import { createSoftwareSpreader } from './spread-software.ts';
 
 const ctr = imagesCommand.join(' ');
 
@@ -22,7 +23,7 @@ const listTimeoutMs = 30_000;
 
 /** Transfers container images to hosts over SSH. Kubernetes' own images do not need this, because they are installed with its programs. */
 export function createHostImages({ inventory, runner, software }: HostDeps & { readonly software: HostSoftware & EngineImages }): Images {
-  const [run, send] = [createRunOnHost(runner), createSendToHost(runner)];
+  const [run, send, deliver] = [createRunOnHost(runner), createSendToHost(runner), createSoftwareSpreader({ inventory, runner })];
 
   const list = async (host: Host, signal: AbortSignal): Promise<readonly string[]> =>
     (await run(host, 'listing its images', `${ctr} list --quiet`, { signal, timeoutMs: listTimeoutMs })).stdout.split('\n');
@@ -51,7 +52,7 @@ export function createHostImages({ inventory, runner, software }: HostDeps & { r
 
   return {
     async check({ version, infrastructure: { preLoadImages = [] } }) {
-      software.check(version);
+      await software.check(version);
       if (preLoadImages.length > 0) await software.checkImages(preLoadImages);
     },
     async load({ cluster, machine, images }, signal) {
@@ -81,8 +82,10 @@ export function createHostImages({ inventory, runner, software }: HostDeps & { r
         return missing;
       }
       // The source's images would not run on the target, so it gets its own build of them.
-      const { read } = await software.open({ version, architecture });
-      await send(target, `importing the images of Kubernetes ${version}`, importImagesOf('-'), { signal, input: read() });
+      const withoutPolicies = !missing.some((image) => image.includes('/kube-network-policies:'));
+      const own = await software.open({ cluster, version, architecture, withoutPolicies });
+      const what = `importing the images of Kubernetes ${version}`;
+      await deliver({ cluster, host: target, software: own, what, onProgress: () => undefined, signal }, importImagesOf);
       const now = await list(target, signal);
       return missing.filter((image) => now.includes(image));
     },

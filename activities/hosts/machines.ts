@@ -3,44 +3,29 @@ import { removeBalancerScript } from '../../domain/hosts/balancer-scripts.ts';
 import { cleanScript } from '../../domain/hosts/clean-script.ts';
 import { setUpDisksScript } from '../../domain/hosts/disk-scripts.ts';
 import { setUpNtpScript } from '../../domain/hosts/ntp-scripts.ts';
-import { installTools } from '../../domain/hosts/system/linux.ts';
 import { HostKeyChangedError, SshError, SshJumpHostError } from '../ssh/errors.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { hostTarget } from './host-target.ts';
 import { type FormerMachine, type Host, type HostEntry, afterUse } from '../../domain/hosts/host.ts';
-import {
-  installRevision,
-  installScript,
-  lookForNftScript,
-  lookForSoftwareScript,
-  readyScript,
-  unpackScript,
-} from '../../domain/hosts/install-script.ts';
 import { admitClusterScript } from '../../domain/hosts/machine-scripts.ts';
-import { importStagedScript, lookForStagedScript, receiveStagedScript } from '../../domain/hosts/stage-script.ts';
 import type { Machines, ObservedMachine } from '../seams/machines.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { OwnedByAnotherError } from '../docker/errors.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import { stageRuntime, switchRuntime } from './change-runtime.ts';
 import { changeImage } from './change-image.ts';
 import { cleanHost, cleanUnlessReused, type NotCleaned, whyNotToWipe } from './clean-host.ts';
-import { HostPowerError, NotInstalledBySlipwayError } from './errors.ts';
+import { HostPowerError } from './errors.ts';
 import { findHostOf, requireHostOf } from './host-of-machine.ts';
 import type { HostDeps } from './inventory.ts';
 import { quarantineActor, quarantineFor, setQuarantine } from './quarantine.ts';
 import { createRecentPower } from './recent-power.ts';
 import { restartHost, switchOn } from './restart-host.ts';
-import { answerTimeoutMs, createRunOnHost, findArchitecture, whoAnswers } from './run-on-host.ts';
-import type { HostSoftware, SoftwareFile } from './software.ts';
+import { answerTimeoutMs, createRunOnHost, whoAnswers } from './run-on-host.ts';
+import type { HostSoftware } from './software.ts';
 import { discardHost } from './order-hosts.ts';
-import { lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
 import { createHostFirewall } from './firewall.ts';
-import { installRuntimeScript } from '../../domain/hosts/runtime-scripts.ts';
-import type { Runtime } from '../../api/runtime.ts';
 import { runsSlipway } from './own-host.ts';
-import { createSoftwareSpreader } from './spread-software.ts';
-import { fromKeptFile } from '../../domain/hosts/share-scripts.ts';
+import { createHostInstaller } from './install-software.ts';
 import { noUsers, setUsers } from './set-users.ts';
 import { askPower, askSsh, createHostFencing } from './fencing.ts';
 
@@ -49,8 +34,6 @@ const endPodsByHand =
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
-/** `ctr images import` starts over on each retry, so one attempt must be long enough for a slow host. */
-const importTimeoutMs = 30 * 60_000;
 /** mkfs discards all blocks first, which takes minutes on a large disk. */
 const disksTimeoutMs = 30 * 60_000;
 
@@ -66,9 +49,9 @@ export function createHostMachines(
     readonly findAuthorities?: FindAuthorities;
   },
 ): Machines & { readonly release: (entry: HostEntry, signal: AbortSignal) => Promise<void> } {
-  const { inventory, runner, software, now } = deps;
+  const { inventory, runner, now } = deps;
 
-  const [runOn, deliver] = [createRunOnHost(runner), createSoftwareSpreader(deps)];
+  const runOn = createRunOnHost(runner);
   const recentPower = createRecentPower(inventory, now);
 
   const describeMachine = async (cluster: ClusterIdentity, machine: string): Promise<FormerMachine> => ({
@@ -118,25 +101,10 @@ export function createHostMachines(
     return mayRun ? 'mayRun' : isUncleaned ? 'isOff' : undefined;
   };
 
-  /** Opens the software file for a host's architecture. Its ID includes the revision of the install script. */
-  const openSoftware = async (
-    host: Host,
-    { version, onProgress }: { readonly version: string; readonly onProgress: (doing: string) => void },
-    signal: AbortSignal,
-  ): Promise<SoftwareFile> => {
-    const file = await software.open({ version, architecture: await findArchitecture(runner, host, signal) }, onProgress);
-    return { ...file, id: `${file.id}-${installRevision}` };
-  };
-
-  const stageOn = async (
-    host: Host,
-    wanted: { readonly runtime: Runtime; readonly onProgress: (doing: string) => void },
-    signal: AbortSignal,
-  ) => stageRuntime(deps, { host, signal }, { ...wanted, architecture: await findArchitecture(runner, host, signal) });
-
   return {
     release: async (entry, signal) => void (await release(entry, signal)),
     ...createHostFencing(deps),
+    ...createHostInstaller(deps),
     setFirewall: createHostFirewall(deps),
     async ensure(request, signal) {
       const { cluster, machine, machineUid, role, owner, version, failureDomain, address, sshPort, ssh, sshAuthorizedKey } = request;
@@ -178,60 +146,6 @@ export function createHostMachines(
       const script = setUpDisksScript(disks, host.packageRepository);
       const { stdout } = await runOn(host, 'setting up its disks', script, { signal, timeoutMs: disksTimeoutMs });
       return [...stdout.matchAll(/^warning: (.+)$/gm)].map(([, warning]) => `host ${host.name}: ${warning}`);
-    },
-    async install({ cluster, allocation, machine, version, needsNft = false, runtime, onProgress }, signal) {
-      const { host, claim } = await requireHostOf(inventory, cluster, machine);
-      const file = await openSoftware(host, { version, onProgress }, signal);
-      const { id } = file;
-      const holdsEndpoint = claim?.made?.role === 'control-plane' && allocation.onControlPlanes !== undefined;
-      const look = [
-        lookForSoftwareScript,
-        ...(needsNft ? [lookForNftScript] : []),
-        ...(holdsEndpoint ? [lookForKeepalivedScript] : []),
-      ].join('\n');
-      const { stdout } = await runOn(host, 'looking for software', look, { signal, timeoutMs: changeTimeoutMs });
-      const missing = [...new Set(stdout.split('\n').flatMap((line) => /^missing=(.+)$/.exec(line)?.[1] ?? []))];
-      if (missing.length > 0) {
-        onProgress(`packages ${missing.join(', ')}`);
-        const from = host.packageRepository === undefined ? '' : ` from ${host.packageRepository.uri}`;
-        await runOn(host, `installing ${missing.join(', ')}${from}`, installTools(missing, host.packageRepository), {
-          signal,
-          timeoutMs: installTimeoutMs,
-        });
-      }
-      if (missing.length > 0 || !stdout.includes(`software=${id}\n`)) {
-        onProgress(`Kubernetes ${version} and its images`);
-        const what = `installing Kubernetes ${version}`;
-        if (!stdout.includes(`unpacked=${id}\n`)) {
-          await deliver({ cluster, host, file, what, onProgress, signal });
-          await runOn(host, what, fromKeptFile(file, unpackScript({ id })), { signal, timeoutMs: importTimeoutMs });
-        }
-        await runOn(host, what, installScript(), { signal, timeoutMs: importTimeoutMs });
-      }
-      if (runtime !== undefined && (await stageOn(host, { runtime, onProgress }, signal))) {
-        await runOn(host, 'installing its runtime', installRuntimeScript, { signal, timeoutMs: installTimeoutMs });
-      }
-      await runOn(host, 'starting containerd and the services of a Machine', readyScript, { signal, timeoutMs: installTimeoutMs });
-    },
-    async stage({ cluster, machine, version, onProgress }, signal) {
-      const { host } = await requireHostOf(inventory, cluster, machine);
-      const file = await openSoftware(host, { version, onProgress }, signal);
-      const { id } = file;
-      const { stdout } = await runOn(host, 'looking for software', lookForStagedScript, { signal, timeoutMs: changeTimeoutMs });
-      if (!stdout.includes('\ninstalled\n')) throw new NotInstalledBySlipwayError(host.name, machine);
-      onProgress(`Kubernetes ${version} and its images`);
-      const what = `copying Kubernetes ${version}`;
-      if (!stdout.includes(`staged=${id}\n`)) {
-        await deliver({ cluster, host, file, what, onProgress, signal });
-        await runOn(host, what, fromKeptFile(file, receiveStagedScript({ id })), { signal, timeoutMs: importTimeoutMs });
-      }
-      await runOn(host, what, importStagedScript, { signal, timeoutMs: importTimeoutMs });
-    },
-    async stageRuntime(request, signal) {
-      return stageOn((await requireHostOf(inventory, request.cluster, request.machine)).host, request, signal);
-    },
-    async switchRuntime(request, signal) {
-      return switchRuntime(deps, { host: (await requireHostOf(inventory, request.cluster, request.machine)).host, signal }, request);
     },
     async changeImage(request, signal) {
       const { host } = await requireHostOf(inventory, request.cluster, request.machine);

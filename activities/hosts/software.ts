@@ -1,92 +1,115 @@
-import { createReadStream, existsSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
-import { basename } from 'node:path';
-import { architectures, type Software } from '../../api/versions.mjs';
-import { VersionNotAvailableError } from '../docker/errors.ts';
+import { hash } from 'node:crypto';
+import { listUpstream, policiesRelease } from '../../api/upstream.mjs';
+import { architectures, type Software, supportedMinors } from '../../api/versions.mjs';
+import { DownloadError } from '../../config/download.mjs';
+import type { assemble } from '../../domain/hosts/assemble-script.ts';
 import type { SharedFile } from '../../domain/hosts/share-scripts.ts';
+import { decideSource, type PinnedSoftware, pinsOf, type SoftwareChoice } from '../../domain/hosts/software-source.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { hasJoined } from '../../domain/state/machine.ts';
+import { VersionNotAvailableError } from '../docker/errors.ts';
+import type { Store } from '../seams/store.ts';
+import type { ClusterRecords } from '../store/cluster-records.ts';
+import { encodeDocument, readDocument } from '../store/documents.ts';
+import type { SoftwareFiles } from './software-files.ts';
+import { createUpstreamSoftware, resolveSoftware, type UpstreamSources } from './upstream-software.ts';
 
-export type SoftwareFile = SharedFile & {
+/** `open` gets the file onto the worker, and returns a function that reads it. */
+export type DeliveredFile = SharedFile & { readonly open: () => Promise<() => AsyncIterable<Uint8Array>> };
+
+/** What a host needs for a release: a software file, or upstream's files with the `assembly` that makes the same archive of them. */
+export type Delivered = {
   /** Changes whenever the content does. */
   readonly id: string;
-  /** Returns the compressed tar. */
-  readonly read: () => AsyncIterable<Uint8Array>;
+  readonly files: readonly DeliveredFile[];
+  readonly assembly?: ReturnType<typeof assemble>;
 };
 
-/** Provides the software files for hosts, which set-up writes. */
+type Wanted = Software & {
+  readonly cluster: Pick<ClusterIdentity, 'uid'>;
+  /** True leaves out upstream's kube-network-policies, which not every kernel can run. */
+  readonly withoutPolicies?: boolean;
+};
+
+/** Provides Kubernetes and the runtime for hosts: upstream's releases by digest, or else a software file (ADR 40). */
 export type HostSoftware = {
-  /** @throws VersionNotAvailableError if this Kubernetes version has not been set up for any architecture */
-  check(version: string): void;
-  /**
-   * Returns the software file, after verifying its checksum. If it is missing, runs set-up first and reports that to `onWrite`.
-   * @throws VersionNotAvailableError
-   */
-  open(software: Software, onWrite?: (doing: string) => void): Promise<SoftwareFile>;
+  /** @throws VersionNotAvailableError if hosts can get this Kubernetes version from nowhere */
+  check(version: string): Promise<void>;
+  /** Stores the source and its digests with the cluster, the first time that it needs a release. @throws VersionNotAvailableError */
+  open(wanted: Wanted, onProgress?: (doing: string) => void): Promise<Delivered>;
+  readonly files: Pick<SoftwareFiles, 'open'>;
 };
 
-type Sources = {
-  readonly folder: string;
-  /** Returns the paths of the files for this software, newest first. */
-  readonly findFiles: (software: Software, folder: string) => readonly string[];
-  /** Returns a file's SHA-256, with whose first digits its name ends. */
-  readonly digestOf: (path: string) => Promise<string>;
-  /** Returns where set-up keeps a version's Kubernetes programs. Older versions of Slipway set up these, but wrote no software file. */
-  readonly programsOf: (version: string) => string;
-  /** Runs set-up with these flags. Returns what it printed if it failed. */
-  readonly setUp: (flags: readonly string[]) => Promise<string | undefined>;
+type Deps = UpstreamSources & {
+  readonly files: SoftwareFiles;
+  readonly store: Store;
+  readonly records: Pick<ClusterRecords, 'load'>;
+  readonly isFileOnly: boolean;
 };
 
-/** A part of the runtime has its name before its version, as in "runc-v1.5.3". */
-const isRuntime = ({ version }: Software): boolean => !version.startsWith('v');
+const prefix = 'software/';
 
-function flagsFor(software: Software): readonly string[] {
-  return ['--only', 'hosts', isRuntime(software) ? '--runtime' : '--kubernetes-version', software.version, '--arch', software.architecture];
-}
+export function createHostSoftware(deps: Deps): HostSoftware {
+  const { files, store, records, isFileOnly } = deps;
+  const describe = createUpstreamSoftware(deps);
+  const choosing = new Map<string, Promise<SoftwareChoice>>();
+  /** The versions that upstream has been seen to offer. */
+  const offered = new Set<string>();
+  const read = async (key: string): Promise<SoftwareChoice> => (await readDocument(store, 'software', key)) ?? {};
 
-export function createHostSoftware({ folder, findFiles, digestOf, programsOf, setUp }: Sources): HostSoftware {
-  const verified = new Map<string, SharedFile>();
-  const underWay = new Map<string, Promise<SharedFile & { readonly path: string }>>();
-
-  const write = async (software: Software): Promise<string> => {
-    const flags = flagsFor(software);
-    const said = await setUp(flags);
-    const [path] = findFiles(software, folder);
-    if (path !== undefined) return path;
-    throw new VersionNotAvailableError(
-      `${isRuntime(software) ? '' : 'Kubernetes '}${software.version}: ${folder} has no software file for ${software.architecture} hosts, and the worker cannot write it. Nothing was installed. Run: slipway setup ${flags.join(' ')}\nSet-up said: ${said}`,
-    );
-  };
-
-  /** Returns the path of the file. Finds a damaged one here, because on a host it would look like that host's failure. */
-  const provide = async (software: Software) => {
-    const path = findFiles(software, folder)[0] ?? (await write(software));
-    const { size, mtimeMs } = await stat(path);
-    const state = `${path} ${size} ${mtimeMs}`;
-    const file = verified.get(state) ?? { bytes: size, digest: await digestOf(path) };
-    if (!path.endsWith(`-${file.digest.slice(0, 12)}.tgz`)) {
-      throw new VersionNotAvailableError(
-        `${path} does not match the checksum in its name, so it is incomplete or damaged. Nothing was installed. Copy it again, or delete it and run: slipway setup ${flagsFor(software).join(' ')}`,
-      );
-    }
-    verified.set(state, file);
-    return { path, ...file };
+  /** Returns the choice under `key`, and makes it if there is none. */
+  const choose = async ({ cluster, ...software }: Wanted, key: string, onProgress?: (doing: string) => void): Promise<SoftwareChoice> => {
+    if (!isFileOnly && (await store.get(key)) !== undefined) return read(key);
+    const { version } = software;
+    const keys = (await store.list(prefix)).filter((each) => each.split('/')[2] === cluster.uid);
+    const [all, record] = [await Promise.all(keys.map(read)), await records.load(cluster.uid)];
+    const { action } = decideSource({
+      isFileOnly,
+      earlier: all.filter((_, index) => keys[index]?.split('/')[1] === version),
+      isRunning: record?.machines.some((machine) => hasJoined(machine) && machine.version === version) === true,
+      isSetUp: files.has(version),
+    });
+    const resolve = (): Promise<PinnedSoftware | undefined> =>
+      resolveSoftware(software, { pins: pinsOf(all), triesOnce: action === 'ask' && files.has(version) }).catch((error: unknown) => {
+        if (action === 'upstream' || !(error instanceof DownloadError)) throw error;
+        return undefined;
+      });
+    const pinned = action === 'file' ? undefined : await resolve();
+    // A file that cannot be written must not become the cluster's choice.
+    if (pinned === undefined) await files.open(software, onProgress);
+    const choice = pinned === undefined ? {} : { pinned };
+    return (await store.createIfAbsent(key, encodeDocument('software', choice))) || isFileOnly ? choice : read(key);
   };
 
   return {
-    check(version) {
-      const hasFile = (architecture: string): boolean => findFiles({ version, architecture }, folder).length > 0;
-      if (Object.values(architectures).some(hasFile) || existsSync(programsOf(version))) return;
+    files,
+    async check(version) {
+      const isKnown = supportedMinors().some((minor) => version.startsWith(`${minor}.`));
+      const mayFetch = isKnown && !isFileOnly;
+      if (offered.has(version) || files.has(version) || (mayFetch && (await store.list(`${prefix}${version}/`)).length > 0)) return;
+      const asked = Object.values(architectures).map(async (architecture) => mayFetch && resolveSoftware({ version, architecture }, {}));
+      const answer = await Promise.any(asked).catch(({ errors: [first] }: AggregateError) =>
+        String(first instanceof Error && first.message),
+      );
+      if (typeof answer === 'object') return void offered.add(version);
+      const why = answer === false ? '' : `its release cannot be downloaded (${answer}), and `;
       throw new VersionNotAvailableError(
-        `Kubernetes ${version}: ${folder} has no software file for hosts. Nothing was changed. Run: slipway setup --only hosts --kubernetes-version ${version}`,
+        `Kubernetes ${version}: ${why}${files.folder} has no software file for hosts. Nothing was changed. Run: slipway setup --only hosts --kubernetes-version ${version}`,
       );
     },
-    async open(software, onWrite) {
-      const key = `${software.version} for ${software.architecture}`;
-      if (findFiles(software, folder).length === 0) onWrite?.(`set-up to write the software file of ${key}`);
-      // Hosts that need the same file wait for a single run, which continues if one of them is cancelled.
-      const providing = underWay.get(key) ?? provide(software).finally(() => underWay.delete(key));
-      underWay.set(key, providing);
-      const { path, ...file } = await providing;
-      return { ...file, id: basename(path, '.tgz'), read: () => createReadStream(path, { highWaterMark: 256 * 1024 }) };
+    async open({ withoutPolicies = false, ...wanted }, onProgress) {
+      const { cluster, version, architecture } = wanted;
+      // A later Slipway may want another runtime with the same Kubernetes, and then adds a choice.
+      const key = `${prefix}${version}/${cluster.uid}/${architecture}-${hash('sha256', namesOf(wanted)).slice(0, 12)}.json`;
+      const { pinned } = await choosing.getOrInsertComputed(key, () => choose(wanted, key, onProgress).finally(() => choosing.delete(key)));
+      if (pinned === undefined) return files.open(wanted, onProgress);
+      return describe(wanted, { ...pinned, images: pinned.images.filter(({ name }) => !withoutPolicies || name !== policiesRelease.name) });
     },
   };
+}
+
+function namesOf(software: Software): string {
+  if (software.version.startsWith('v') && !supportedMinors().some((minor) => software.version.startsWith(`${minor}.`))) return '';
+  const { files, images } = listUpstream(software);
+  return [...files.map(({ url }) => url), ...images.map(({ name }) => name)].join(' ');
 }

@@ -30,8 +30,10 @@ import type { HostDeps, Inventory } from './inventory.ts';
 import { pickFromTar } from './pick-from-tar.ts';
 import { createRunOnHost, createSendToHost, findArchitecture } from './run-on-host.ts';
 import { readKubeadmPki, readKubeadmSecretsKeys } from './read-kubeadm-pki.ts';
-import type { Software } from '../../api/versions.mjs';
-import type { HostSoftware, SoftwareFile } from './software.ts';
+import { releaseOf } from '../../api/versions.mjs';
+import { addProgramsScript } from '../../domain/hosts/install-script.ts';
+import type { Delivered, DeliveredFile, HostSoftware } from './software.ts';
+import { createSoftwareSpreader } from './spread-software.ts';
 
 const changeTimeoutMs = 30_000;
 /** Number of a kubeadm cluster's hosts that are prepared for its take-over in parallel. Each receives about 70 MB. */
@@ -84,7 +86,7 @@ export async function takeOverKubeadm(
   const secretsKeys = secretsKey === undefined ? {} : await readKubeadmSecretsKeys(runner, firstHost, secretsKey, signal);
   await claimAll(inventory, { cluster, machines, hosts });
   const authorizedKey = await secrets.ensureSshKey(cluster);
-  const readTools = createToolsReader(deps.software);
+  const [readTools, deliver] = [createToolsReader(), createSoftwareSpreader(deps)];
   const options = { signal, timeoutMs: changeTimeoutMs };
   const prepare = async (machine: Machine): Promise<void> => {
     const host = hosts.get(machine.name);
@@ -110,8 +112,13 @@ export async function takeOverKubeadm(
     }
     // Installs etcdctl and etcdutl on the host if they are missing, because kubeadm does not install them.
     if ((await runner.run(hostTarget(host), hasToolsScript, options)).exitCode === 0) return;
-    const input = Readable.from(await readTools({ version: machine.version, architecture: await findArchitecture(runner, host, signal) }));
-    await createSendToHost(runner)(host, "installing etcd's tools", bringToolsScript, { signal, input });
+    const wanted = { cluster, version: machine.version, architecture: await findArchitecture(runner, host, signal) };
+    const [software, what] = [await deps.software.open(wanted), "installing etcd's tools"];
+    if (software.assembly === undefined) {
+      return createSendToHost(runner)(host, what, bringToolsScript, { signal, input: Readable.from(await readTools(software)) });
+    }
+    const tools = await deps.software.open({ ...wanted, version: `etcdctl-${releaseOf(machine.version).etcd}` });
+    await deliver({ cluster, host, software: tools, what, onProgress, signal }, addProgramsScript);
   };
   for (let start = 0; start < machines.length; start += sideBySide) {
     onProgress(`${machines.length - start} of ${machines.length} hosts to be prepared`);
@@ -169,18 +176,13 @@ async function noteMachine(inventory: Inventory, cluster: ClusterIdentity, machi
  * Returns a function that extracts etcd's tools from the software archive. Caches them per file, because reading the archive takes
  * seconds, or a minute on a busy worker.
  */
-function createToolsReader(software: HostSoftware): (wanted: Software) => Promise<readonly Uint8Array[]> {
+function createToolsReader(): (software: Delivered) => Promise<readonly Uint8Array[]> {
   const tools = new Map<string, Promise<readonly Uint8Array[]>>();
-  return async (wanted) => {
-    const file = await software.open(wanted);
-    const reading = tools.get(file.id) ?? pickTools(file);
-    tools.set(file.id, reading);
-    return reading;
-  };
+  return ({ id, files }) => tools.getOrInsertComputed(id, async () => (await Promise.all(files.map(pickTools))).flat());
 }
 
-async function pickTools({ read }: SoftwareFile): Promise<readonly Uint8Array[]> {
-  const archive = pipeline(read(), createGunzip(), () => undefined);
+async function pickTools(file: DeliveredFile): Promise<readonly Uint8Array[]> {
+  const archive = pipeline((await file.open())(), createGunzip(), () => undefined);
   const pieces: Uint8Array[] = [];
   for await (const piece of pickFromTar(archive, ownTools)) pieces.push(piece);
   return pieces;

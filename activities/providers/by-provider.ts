@@ -30,6 +30,7 @@ export function byProvider<Name extends string>(
       setUpNtp: on(async ({ machines }, ...args) => machines.setUpNtp?.(...args) ?? []),
       setFirewall: on(async ({ machines }, ...args) => machines.setFirewall?.(...args) ?? []),
       stage: on(async ({ machines }, ...args) => machines.stage?.(...args)),
+      installDetector: on(async ({ machines }, ...args) => machines.installDetector?.(...args)),
       stageRuntime: on(async ({ machines }, ...args) => machines.stageRuntime?.(...args) ?? false),
       switchRuntime: on(async ({ machines }, ...args) => machines.switchRuntime?.(...args)),
       changeImage: on(async ({ machines }, ...args) => machines.changeImage?.(...args)),

@@ -104,6 +104,11 @@ export interface Machines {
    * whose Machines need no such copy.
    */
   readonly stage?: Machines['install'];
+  /** Installs node-problem-detector if the Machine lacks it. Undefined for providers whose machine images contain it. */
+  readonly installDetector?: (
+    request: ClusterScope & MachineReference & { readonly onProgress: (doing: string) => void },
+    signal: AbortSignal,
+  ) => Promise<void>;
   /** Copies a runtime to a host. Returns false if the host runs it already. Undefined for providers whose Machines are not servers. */
   readonly stageRuntime?: (
     request: ClusterScope & MachineReference & { readonly runtime: Runtime; readonly onProgress: (doing: string) => void },

@@ -24,6 +24,9 @@ import { colorsFor, currentVerbosity, isLiveTerminal, setVerbosity, writeData, w
 import { withTemporal } from '../with-temporal.ts';
 import { bringUp } from './up.ts';
 import { describeWebUi } from '../local/web-ui.ts';
+import { SetupError } from '../../client/errors.ts';
+import { isCheckout } from '../../config/checkout.mjs';
+import { runSetup } from '../local/run-setup.ts';
 
 const examples = fileURLToPath(new URL('../../examples/', import.meta.url));
 
@@ -41,6 +44,10 @@ export function register(command: Command): void {
 }
 
 async function showReal(flags: ApplyFlags): Promise<void> {
+  // In a checkout, `npm run demo` has run set-up, which installs this command's packages too.
+  if (!isCheckout && (await runSetup(['--for-demo'], 'stderr')) !== 0) {
+    throw new SetupError({ what: "the demo's images are missing", next: ['follow the advice above, then run: slipway demo'] });
+  }
   const { hasOwnServer } = await bringUp({}, { mayCompile: false });
   const [{ cluster: desired }] = (await parseOrExplain(await readManifests({ paths: [join(examples, 'demo.yaml')] }))).manifests;
   const applied = await createCluster(desired, flags);

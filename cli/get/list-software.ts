@@ -1,5 +1,12 @@
 import { machineReference } from '../machine/machine-reference.ts';
-import { type RunningSoftware, type Versions, PROGRAMS, behindConditions, wantedSoftware } from '../../domain/version/running-software.ts';
+import {
+  type RunningSoftware,
+  type Versions,
+  PROGRAMS,
+  behindConditions,
+  describeOrigins,
+  wantedSoftware,
+} from '../../domain/version/running-software.ts';
 import type { ViewFormat } from './list-views.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { listClusters, fetchCluster } from '../../client/temporal/clusters.ts';
@@ -41,15 +48,16 @@ export async function listSoftware(clusters: readonly string[], { output, header
   if (output === 'json' || output === 'yaml') return writeValue({ kind: 'List', items }, output);
   if (output === 'name') return items.forEach(({ machine }) => writeData(`machine/${machine}`));
   if (items.length === 0) return writeStory('no machines found');
-  const rows = items.map(({ cluster, machine, running, wanted }) => [
+  const rows = items.map(({ cluster, machine, running, wanted, origins }) => [
     cluster,
     machine,
     ...PROGRAMS.map((name) => {
       const [has, wants] = [running[name], wanted[name]];
       return has === undefined || has === (wants ?? has) ? (has ?? '-') : `${has} (wanted ${wants})`;
     }),
+    origins === undefined ? '-' : describeOrigins(origins),
   ]);
-  const header = ['cluster', 'machine', ...PROGRAMS].map((name) => name.replace('cniPlugins', 'cni').toUpperCase());
+  const header = ['cluster', 'machine', ...PROGRAMS, 'from'].map((name) => name.replace('cniPlugins', 'cni').toUpperCase());
   writeData(
     renderTable({ header, rows })
       .trimEnd()

@@ -52,9 +52,9 @@ export async function chooseClosing(home: LocalHome, flags: ClosingFlags, { mayC
     const variables = { ...(isInstalled(home) && knownVariables(home)), ...process.env };
     if (readVariable('SLIPWAY_OPEN', variables) === '1') return record(home, 'open');
   }
-  await requireCli();
   if (mayCompile) await requireServer();
-  else if (!(await downloadServer())) return;
+  await requireCli();
+  if (!(await downloadServer())) return;
   record(home, 'closed');
   if (existsSync(home.database)) tellOtherUsers();
 }

@@ -2,19 +2,19 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { SetupError } from '../../client/errors.ts';
 import { lastLogLines } from '../../client/local/read-files.ts';
-import { cacheDir, toolPath } from '../../config/tool-paths.mjs';
+import { toolPath } from '../../config/tool-paths.mjs';
 import { runSetup } from './run-setup.ts';
 
-/** Returns the path of Temporal's CLI. Runs set-up if the cache has only another version, as it does after an upgrade of Slipway. */
+/** Returns the path of Temporal's CLI, and downloads it if it is missing. @throws SetupError */
 export async function requireCli(): Promise<string> {
   const command = toolPath('temporal');
-  if (!existsSync(command) && existsSync(join(cacheDir(), 'temporal'))) await runSetup(['--only', 'temporal']);
+  if (!existsSync(command)) await runSetup(['--only', 'temporal'], 'stderr');
   if (existsSync(command)) return command;
   throw new SetupError({
-    what: "Temporal's dev server is not installed yet",
+    what: "Temporal's CLI cannot be installed",
     where: command,
     unchanged: 'nothing was started or stopped',
-    next: ['slipway setup'],
+    next: ['follow the advice above, then run the command again'],
   });
 }
 
@@ -25,7 +25,8 @@ export function hasServer(): boolean {
 
 /** Downloads or compiles Temporal's server and Web UI if they are missing. @throws SetupError */
 export async function requireServer(): Promise<void> {
-  if (!hasServer()) await runSetup(['--only', 'server'], 'stderr');
+  // The CLI creates the server's database, and downloads at the same time.
+  if (!hasServer()) await runSetup(['--only', 'server', '--only', 'temporal'], 'stderr');
   if (hasServer()) return;
   throw new SetupError({
     what: "Temporal's server, which a closed installation needs, is not installed",

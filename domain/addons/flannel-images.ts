@@ -1,9 +1,9 @@
-import { formerPoliciesRepository, networkPoliciesImage } from '../../api/versions.mjs';
 /**
  * Decides which images flannel's DaemonSet runs. A Machine image has one version of each, and Machines often have no registry, so the
  * decisions depend on the images that a Machine really has.
  */
 import { compareVersions, parseVersion } from '../../api/validation/versions.ts';
+import { flannelImage, networkPoliciesImage, upstreamPoliciesImage } from '../../api/versions.mjs';
 
 /** Images of the containers of flannel's Pod. `policies` is the sidecar kube-network-policies; undefined if the Pod has none. */
 export type FlannelImages = { readonly flannel: string; readonly policies?: string };
@@ -13,7 +13,7 @@ export type FlannelFacts = {
   readonly running: FlannelImages | undefined;
   /** All images in the container runtime of one Machine. */
   readonly available: readonly string[];
-  /** Images that this version of Slipway builds. */
+  /** Images that this version of Slipway wants on that Machine. */
   readonly pinned: Required<FlannelImages>;
 };
 
@@ -45,7 +45,7 @@ export function decideFlannelUpgrade(facts: FlannelFacts): FlannelChange {
   if (change.action === 'change' || running === undefined) return change;
   const reasons = containers.flatMap((container) => {
     const image = running[container];
-    return image !== undefined && isOlder(image, pinned[container])
+    return image !== undefined && isOlder(image, pinned[container], pinned[container])
       ? [`${image} stays, because the Machine lacks ${pinned[container]}`]
       : [];
   });
@@ -60,11 +60,11 @@ export function decideFlannelRestore(facts: FlannelFacts): FlannelChange {
 
 const containers = ['flannel', 'policies'] as const;
 
-function replaceImages({ running, available, pinned }: FlannelFacts, isWanted: (image: string, offered: string) => boolean): FlannelChange {
+function replaceImages({ running, available, pinned }: FlannelFacts, isWanted: typeof isOlder): FlannelChange {
   if (running === undefined) return { action: 'keep', reasons: ["the cluster does not have Slipway's flannel"] };
   const changes = containers.flatMap((container) => {
     const [from, to] = [running[container], newestOf(available, pinned[container])];
-    return from !== undefined && to !== undefined && isWanted(from, to) ? [{ container, from, to }] : [];
+    return from !== undefined && to !== undefined && isWanted(from, to, pinned[container]) ? [{ container, from, to }] : [];
   });
   if (changes.length === 0) return { action: 'keep', reasons: [`${running.flannel} needs no change`] };
   return {
@@ -78,27 +78,33 @@ function replaceImages({ running, available, pinned }: FlannelFacts, isWanted: (
 function newestOf(available: readonly string[], pinned: string): string | undefined {
   return available
     .filter((image) => isSlipways(image, pinned))
-    .toSorted((a, b) => compareTags(a, b) ?? 0)
+    .toSorted((a, b) => compareTags(a, b, pinned) ?? 0)
     .at(-1);
 }
 
-/** True if the image is `pinned` or an older release from the same repository, or its former one. */
+/** Returns the images that Slipway wants on a Machine. Only one that has fetched upstream's kube-network-policies knows it by digest. */
+export function pinnedImages(available: readonly string[]): Required<FlannelImages> {
+  const isUpstreams = available.some((image) => image.startsWith(`${repositoryOf(upstreamPoliciesImage)}@`));
+  return { flannel: flannelImage, policies: isUpstreams ? upstreamPoliciesImage : networkPoliciesImage };
+}
+
+/** True if the image is `pinned` or an older release of it, under either name of kube-network-policies. */
 function isSlipways(image: string, pinned: string): boolean {
-  const isRenamed = hasFormerName(image) && repositoryOf(pinned) === repositoryOf(networkPoliciesImage);
-  return image === pinned || ((isRenamed || repositoryOf(image) === repositoryOf(pinned)) && isOlder(image, pinned));
+  const repositories = [image, pinned].map(repositoryOf);
+  const isSame = repositories[0] === repositories[1] || repositories.every((each) => policyRepositories.includes(each));
+  return image === pinned || (isSame && isOlder(image, pinned, pinned));
 }
 
 const repositoryOf = (image: string): string => image.slice(0, image.lastIndexOf(':'));
-const hasFormerName = (image: string): boolean => repositoryOf(image) === formerPoliciesRepository;
+const policyRepositories = [networkPoliciesImage, upstreamPoliciesImage].map(repositoryOf);
 
-function isOlder(image: string, other: string): boolean {
-  return (compareTags(image, other) ?? 0) < 0;
+function isOlder(image: string, other: string, pinned: string): boolean {
+  return (compareTags(image, other, pinned) ?? 0) < 0;
 }
 
-/** Negative if the first image has the older version, or the same under the former name; undefined if a tag is no version. */
-function compareTags(first: string, second: string): number | undefined {
+/** Negative if the first image has the older version, or the same under another name than `pinned`; undefined if a tag is no version. */
+function compareTags(first: string, second: string, pinned: string): number | undefined {
   const [a, b] = [first, second].map((image) => parseVersion(image.slice(image.lastIndexOf(':') + 1)));
-  return a === undefined || b === undefined
-    ? undefined
-    : compareVersions(a, b) || Number(hasFormerName(second)) - Number(hasFormerName(first));
+  const hasName = (image: string): number => Number(repositoryOf(image) === repositoryOf(pinned));
+  return a === undefined || b === undefined ? undefined : compareVersions(a, b) || hasName(first) - hasName(second);
 }

@@ -134,8 +134,9 @@ WantedBy=timers.target
  */
 export function importImages(archive: string): string {
   // Without --local, ctr 2 imports through containerd's transfer service, which takes three times the CPU.
+  // Without --platform, it would miss the layers of related architectures that upstream's index lists, such as arm/v7.
   return `${findUsr}
-${runtimeFolder}/${ctr} images import --local --no-unpack ${archive} >/dev/null
+${runtimeFolder}/${ctr} images import --local --no-unpack --platform "linux/$(uname -m)" ${archive} >/dev/null
 for digest in ${imageDigests}; do ${ctr} content label "$digest" containerd.io/gc.root= >/dev/null 2>&1 || true; done
 mkdir -p ${imageIndex}
 tar -C ${imageIndex} -xmf ${archive} oci-layout index.json

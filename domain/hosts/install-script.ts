@@ -1,3 +1,4 @@
+import { originFolder } from '../../api/upstream.mjs';
 import {
   configureContainerd,
   importImages,
@@ -63,19 +64,37 @@ export const restoreKubeletFlags = `[ ! -d ${savedFlags} ] || for file in ${flag
   if [ -e "${savedFlags}$file" ]; then cp -p "${savedFlags}$file" "$file"; else rm -f "$file"; fi
 done`;
 
-/** Unpacks Kubernetes' programs and images on a host. Expects the compressed tar archive on standard input. */
-export function unpackScript({ id }: { readonly id: string }): string {
-  // tar writes one record with each system call, and its default record has only 10 KiB.
+/** Extracts an archive of software. tar writes one record with each system call, and its default record has only 10 KiB. */
+const extract = (archive: string): string =>
+  `tar --extract --file=${archive} --directory=/ --no-same-owner --record-size=256K --transform="s,^usr/,\${usr#/}/,"`;
+
+/** Unpacks Kubernetes' programs and images on a host. */
+export function unpackScript({ id, archive }: { readonly id: string; readonly archive: string }): string {
   return `set -eu
 rm -f ${softwarePath} ${unpackedPath}
 install -d -m 0700 ${hostFolder}
 systemctl stop kubelet >/dev/null 2>&1 || true
 ${findUsr}
 ${setFormerFlagsAside}
-tar --extract --gzip --file=- --directory=/ --no-same-owner --unlink-first --record-size=256K --transform="s,^usr/,\${usr#/}/,"
+rm -rf /${originFolder} /opt/slipway/versions
+${extract(archive)} --unlink-first
 printf '%s' '${id}' >${unpackedPath}
 `;
 }
+
+/** Adds the programs and units of an archive that a host lacks. Never overwrites a file. */
+export function addProgramsScript(archive: string): string {
+  return `set -eu
+${findUsr}
+${extract(archive)} --skip-old-files
+[ ! -e ${detectorUnit} ] || { ${relocatePaths([detectorUnit])}; }
+systemctl daemon-reload`;
+}
+
+const detectorUnit = '/etc/systemd/system/node-problem-detector.service';
+
+/** Prints "queue=missing" unless the kernel has nftables' `queue`, without which upstream's kube-network-policies enforces nothing. */
+export const lookForQueueScript = `modprobe nft_queue 2>/dev/null || gzip -dc /proc/config.gz 2>/dev/null | grep -qx CONFIG_NFT_QUEUE=y || echo queue=missing`;
 
 /**
  * Sizes the conntrack table as kube-proxy does by default (pkg/proxy/conntrack/sysctls.go), but never lowers it. kube-proxy cannot do this,

@@ -26,13 +26,13 @@ rm -rf ${staged}; mkdir -p ${staged}/named ${staged}/default
 printf '%s' ${quote(id)} >${staged}/named/id`;
 }
 
-/** Stores a part's software file from standard input. Slipway's default release is unpacked but not kept. */
-export function receiveRuntimeScript(part: string, which: 'named' | 'default'): string {
-  return `cat >${staged}/${which}/${part}.tgz`;
+/** Keeps a part's archive, whose compression tar finds out itself. Slipway's default release is unpacked but not kept. */
+export function stageRuntimeScript(part: string, which: 'named' | 'default', archive: string): string {
+  return `ln -f ${archive} ${staged}/${which}/${part}.tgz`;
 }
 
 const forEach = (folder: string, command: string): string => `for file in ${folder}/*.tgz; do [ ! -e "$file" ] || ${command}; done`;
-const unpack = 'tar --extract --gzip --file="$file" --directory=/ --no-same-owner --unlink-first';
+const unpack = 'tar --extract --file="$file" --directory=/ --no-same-owner --unlink-first';
 
 export const unpackKeptRuntime = forEach(keptRuntime, unpack);
 
@@ -75,7 +75,7 @@ export function switchRuntimeScript(on: { readonly desired: DesiredCluster; read
   return changeOrRestore(on, {
     restarted: [...(isControlPlane ? staticPods : []), 'kubelet'],
     touched: [keptId, ...Object.values(RUNTIME_PARTS).map((name) => `${keptRuntime}/${name}.tgz`)],
-    findTouched: `${forEach(`${staged}/*`, 'tar --list --gzip --file="$file"')} | sed 's,^,/,'`,
+    findTouched: `${forEach(`${staged}/*`, 'tar --list --file="$file"')} | sed 's,^,/,'`,
     handsOver: isControlPlane,
     files: [unpackStaged, tryRuntime],
     whileDown: [endContainers],

@@ -1,3 +1,4 @@
+import { networkPoliciesImage, upstreamPoliciesImage } from '../../api/versions.mjs';
 import { stagedFolder, stagedInstallPath, stagedKubeadmPath, nextKubeadmPath } from '../kubeadm/paths.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { installScript, unpackScript } from './install-script.ts';
@@ -13,28 +14,34 @@ const idPath = `${stagedFolder}/id`;
 export const lookForStagedScript = `echo "staged=$(cat ${idPath} 2>/dev/null)"
 if [ -e ${softwarePath} ] || [ -e ${idPath} ]; then echo installed; fi`;
 
-/** Stores the software archive of the next Kubernetes version on the host, from standard input, and extracts its kubeadm. */
-export function receiveStagedScript({ id }: { readonly id: string }): string {
-  // --occurrence stops tar after kubeadm. On a slow host, reading the whole archive would exceed the transfer's timeout for silence.
+/** Keeps the archive of the next Kubernetes version for the upgrade, and extracts its kubeadm. */
+export function stageScript({ id, archive: from }: { readonly id: string; readonly archive: string }): string {
   // flock waits for a running upgrade script, which needs the folder that this script replaces.
   return `set -eu
 [ ! -d ${stagedFolder} ] || flock ${stagedFolder} true
 rm -rf ${stagedFolder} ${nextKubeadmPath}
 mkdir -p /opt/slipway
 install -d -m 0700 ${stagedFolder}
-cat >${archive}
-tar --extract --gzip --file=${archive} --to-stdout --occurrence usr/bin/kubeadm >${nextKubeadmPath}
+ln ${from} ${archive}
+tar --extract --file=${archive} --to-stdout --occurrence usr/bin/kubeadm >${nextKubeadmPath}
 chmod 0700 ${nextKubeadmPath}
 ln -s ${nextKubeadmPath} ${stagedKubeadmPath}
-printf '%s' ${quote(`set -eu\n{\n${unpackScript({ id })}} <${archive}\n${installScript()}`)} >${stagedInstallPath}
+printf '%s' ${quote(`${unpackScript({ id, archive })}${installScript()}`)} >${stagedInstallPath}
 printf '%s' '${id}' >${idPath}
 `;
 }
 
-/** Imports the images in a software file, or with "-" in the one on standard input. */
+/** Imports the images in an archive of software. */
 export function importImagesOf(file: string): string {
-  return `tar --extract --gzip --file=${file} --to-stdout ${hostFolder.slice(1)}/images.tar |
+  return `tar --extract --file=${file} --to-stdout ${hostFolder.slice(1)}/images.tar |
   ctr --namespace k8s.io images import --no-unpack - >/dev/null`;
+}
+
+/** Imports Slipway's kube-network-policies, also under upstream's name, which the cluster's other Nodes may run. */
+export function replacePoliciesScript(file: string): string {
+  return `set -eu
+${importImagesOf(file)}
+ctr --namespace k8s.io images tag --force ${networkPoliciesImage} ${upstreamPoliciesImage} >/dev/null`;
 }
 
 /** Imports the next Kubernetes version's images. Runs at each upgrade attempt, because a kubelet with a full disk deletes unused images. */

@@ -7,13 +7,20 @@ import { etcdOf } from './etcd-upgrade.ts';
 import { defined } from '../../api/defined.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import { RUNTIME_PART_NAMES } from '../../api/runtime.ts';
+import { originFolder } from '../../api/upstream.mjs';
+import { softwarePath } from '../hosts/machine-scripts.ts';
 
 export const PROGRAMS = ['kernel', 'kubelet', 'containerd', 'runc', 'cniPlugins', 'etcd', 'coredns', 'flannel'] as const;
 type Program = (typeof PROGRAMS)[number];
 export type Versions = { readonly [Name in Program]?: string };
 
 /** What a Machine runs, or why that is unknown. */
-export type RunningSoftware = { readonly running: Versions; readonly unknown?: string };
+export type RunningSoftware = { readonly running: Versions; readonly origins?: Origins; readonly unknown?: string };
+
+/** Where each part of a host's software came from. `via` says who has delivered upstream's file, or how set-up got a software file's. */
+type Origins = Readonly<
+  Record<string, { readonly source: string; readonly via: readonly string[]; readonly address?: string; readonly digest?: string }>
+>;
 
 /** Prints a line for each program. It asks the running processes, because an update may have replaced their files. */
 export const readSoftwareScript = `pid() { systemctl show --property=MainPID --value "$1"; }
@@ -24,7 +31,39 @@ PATH=$(tr '\\0' '\\n' <"/proc/$(pid containerd)/environ" | sed -n 's/^PATH=//p')
 say runc runc --version
 say cniPlugins /opt/cni/bin/portmap
 tasks=$(ctr --namespace k8s.io tasks list --quiet)
-ctr --namespace k8s.io containers list | grep -F "\${tasks:-none}" | sed -nE 's,.*/(etcd|coredns|flannel):([^ @]+).*,\\1 \\2,p'`;
+ctr --namespace k8s.io containers list | grep -F "\${tasks:-none}" | sed -nE 's,.*/(etcd|coredns|flannel):([^ @]+).*,\\1 \\2,p'
+source='its system'
+[ ! -e ${softwarePath} ] || source='software file'
+[ ! -d /usr/lib/slipway/containerd ] || source='Machine image'
+echo "kubernetes:source=$source"
+cd /${originFolder} 2>/dev/null && grep -H . -- *`;
+
+export function parseOrigins(stdout: string): Origins {
+  const lines = [...stdout.matchAll(/^([a-z-]+):(source|via|address|digest)=([ -~]{1,300})$/gm)];
+  const origins = [...Map.groupBy(lines, ([, part = '']) => part)].map(([part, own]) => {
+    const all = (key: string): string[] => own.flatMap(([, , found, value = '']) => (found === key ? value : []));
+    const origin = {
+      source: all('source')[0] ?? '',
+      via: all('via'),
+      ...defined({ address: all('address')[0], digest: all('digest')[0] }),
+    };
+    return [part, origin] as const;
+  });
+  // The script always prints a line for Kubernetes as a whole, which holds only if its programs have no origins of their own.
+  return Object.fromEntries(origins.filter(([part]) => part !== 'kubernetes' || !origins.some(([other]) => other === 'kubelet')));
+}
+
+/** Says where most parts came from, and then names the others: "upstream; runc: upstream via the worker". */
+export function describeOrigins(origins: Origins): string {
+  const groups = Map.groupBy(Object.entries(origins), ([, { source, via }]) => {
+    const detours = via.filter((each) => each !== 'its site').join(' and ');
+    return detours === '' ? source : `${source}${source === 'upstream' ? ' via' : ','} ${detours}`;
+  });
+  return [...groups]
+    .toSorted(([, a], [, b]) => b.length - a.length)
+    .map(([origin, parts], index) => (index === 0 ? origin : `${parts.map(([name]) => name).join(', ')}: ${origin}`))
+    .join('; ');
+}
 
 export function parseSoftware(stdout: string): Versions {
   const lines = stdout.split('\n');

@@ -20,6 +20,7 @@ export type SimpleKind =
   | 'providerHost'
   | 'releasedMachine'
   | 'seed'
+  | 'software'
   | 'tombstone';
 
 /**

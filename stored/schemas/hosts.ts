@@ -16,6 +16,7 @@ import type {
 import { clusterIdentity, machineRole } from './common.ts';
 import { sshKeySchema } from './keys.ts';
 import { exactly, flag, lines, objectOf, texts } from './parts.ts';
+import type { SoftwareChoice } from '../../domain/hosts/software-source.ts';
 
 const jumpHost = objectOf<JumpHost>()({ address: z.string(), port: z.number(), user: z.string(), hostKey: z.string() });
 
@@ -199,3 +200,11 @@ export const hostKeys = z.strictObject({ at: z.number(), firstHostKey: sshKeySch
 
 /** The new address of a host that has moved. */
 export const hostMove = z.strictObject({ host: z.string(), port: z.int() });
+
+const digest = z.string().regex(/^[0-9a-f]{64}$/);
+const blob = z.strictObject({ url: z.string(), digest, bytes: z.int().exactOptional(), tokenUrl: z.string().exactOptional() });
+const image = z.strictObject({ name: z.string(), digest, index: z.string(), manifest: z.string(), blobs: z.array(blob).readonly() });
+
+export const softwareChoice: z.ZodType<SoftwareChoice> = z.strictObject({
+  pinned: z.strictObject({ files: z.record(z.string(), digest), images: z.array(image).readonly() }).exactOptional(),
+});

@@ -345,7 +345,7 @@ test('no secret appears in output, logs, notices, metrics, bundles, histories, a
   expect((await ask(`store copy --to ${join(outside, 'copy')}`, { more: store })).stderr).toContain(refuser.address);
   vi.stubEnv('SLIPWAY_MIRROR', mirror.SLIPWAY_MIRROR);
   const url = `https://${refuser.address}/a`;
-  const unavailable = await whyUnavailable({ url, checksumUrl: url, programs: {} }).finally(vi.unstubAllEnvs);
+  const unavailable = await whyUnavailable({ url, checksumUrl: url, programs: {} }, 'linux-amd64').finally(vi.unstubAllEnvs);
   expect(unavailable).toContain('403');
   seen.push(source('error of set-up', String(unavailable)));
 

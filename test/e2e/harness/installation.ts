@@ -115,7 +115,7 @@ async function readStoreId(root: string): Promise<string> {
 /** Returns the environment without settings of Slipway, Temporal and Node, which must not reach the installation. */
 function cleanEnvironment(root: string): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(
-    ([key]) => key === 'SLIPWAY_CACHE' || !/^(SLIPWAY|TEMPORAL|NODE|VITEST|FORCE_COLOR|NO_COLOR)/.test(key),
+    ([key]) => /^SLIPWAY_(CACHE|SOFTWARE)$/.test(key) || !/^(SLIPWAY|TEMPORAL|NODE|VITEST|FORCE_COLOR|NO_COLOR)/.test(key),
   );
   // A test never waits for Temporal's server to be compiled.
   const open = hasServer() ? {} : { SLIPWAY_OPEN: '1' };

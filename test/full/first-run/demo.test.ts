@@ -2,7 +2,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { haproxyImage, nodeImage } from '../../../api/versions.mjs';
-import { allProjects, makeNewComputer } from './new-computer.ts';
+import { makeNewComputer } from './new-computer.ts';
+import { allProjects } from './published.ts';
 
 test('a user who is not root and has only Node.js and Docker gets a real cluster and the software for hosts through a proxy', async () => {
   await using computer = await makeNewComputer(allProjects);
@@ -25,9 +26,13 @@ test('a user who is not root and has only Node.js and Docker gets a real cluster
   await sh('npx slipway backup create cluster/demo; npx slipway backup verify cluster/demo --restore');
   await sh('npx slipway delete cluster demo --yes');
 
-  expect(await sh('npm run setup -- --only hosts')).toMatch(/software for hosts.*: done/);
   const cache = join(home, '.cache/slipway');
-  const built = globSync('*/*/*/source', { cwd: cache }).filter((path) => readFileSync(join(cache, path), 'utf8') === 'build\n');
-  const withoutRelease = ['flannel', 'kube-network-policies', 'node-problem-detector', 'pause', 'probe'];
-  expect(built.map((path) => path.replace(/\/.*/, '')).toSorted()).toEqual(withoutRelease);
+  const listBuilt = (): readonly string[] =>
+    globSync('*/*/*/source', { cwd: cache })
+      .filter((path) => readFileSync(join(cache, path), 'utf8') === 'build\n')
+      .map((path) => path.replace(/\/.*/, ''))
+      .toSorted();
+  expect(listBuilt()).toEqual(['probe']);
+  expect(await sh('npm run setup -- --only hosts')).toMatch(/software for hosts.*: done/);
+  expect(listBuilt()).toEqual(['kube-network-policies', 'node-problem-detector', 'probe']);
 });

@@ -1,32 +1,27 @@
 import { existsSync, realpathSync } from 'node:fs';
-import { appendFile, chmod, copyFile, mkdir, mkdtemp, readFile, rm, symlink } from 'node:fs/promises';
+import { appendFile, chmod, copyFile, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { releaseOf, versions } from '../../../api/versions.mjs';
-import { platformOf } from '../../../config/tool-paths.mjs';
-import { provideGo } from '../../../setup/go-toolchain.mjs';
-import { programPath } from '../../../setup/part-sources.mjs';
-import { hostParts, softwareParts } from '../../../setup/parts.mjs';
+import { gzipSync } from 'node:zlib';
+import { versions } from '../../../api/versions.mjs';
 import { foldersOnPath, runCommand } from '../../../setup/run-command.mjs';
 import { checkout } from '../../../setup/survey.mjs';
 import { startMirror } from '../../integration/setup/support/mirror.ts';
-import { publish } from '../../integration/setup/support/release-sites.ts';
 import { startSecondEngine } from '../second-engine.ts';
-
-export const allProjects = ['go', 'temporal', 'kubernetes', 'etcd', 'coredns', 'containerd', 'runc', 'crictl', 'cni-plugins'];
+import { publishOwnBuilds } from './published.ts';
 
 /** All that the user finds on PATH, beside Node.js. */
 const programs = ['docker', 'sh', 'tar', 'gzip'];
 
-/** Hides Debian's keys, as on other systems, and runs a script as "nobody" with the strictest umask in use. */
-const asUser = `mount -t tmpfs tmpfs /usr/share/keyrings; umask 077
+/** Hides Debian's keys, shows a distribution's kernel, and runs a script as "nobody" with the strictest umask in use. */
+const asUser = `mount -t tmpfs tmpfs /usr/share/keyrings; mount --bind ../config.gz /proc/config.gz || true; umask 077
 exec setpriv --reuid=nobody --regid=nogroup --clear-groups env -i "$@"`;
 
 /**
  * Makes the computer of a new user who is not root: a copy of this checkout's sources, Node.js, and a Docker engine that has only Debian's
  * image. Its only way out is a proxy, behind which the `published` projects have releases, packed from this host's programs. Needs root.
  */
-export async function makeNewComputer(published: readonly string[]) {
+export async function makeNewComputer(published: readonly string[], sources = checkout) {
   await using undo = new AsyncDisposableStack();
   const home = await mkdtemp(join(tmpdir(), 'slipway-user-'));
   undo.defer(() => rm(home, { recursive: true, force: true }));
@@ -36,14 +31,13 @@ export async function makeNewComputer(published: readonly string[]) {
   undo.defer(engine.remove);
   const socket = new URL(engine.address).pathname;
   await chmod(dirname(socket), 0o711);
-  await Promise.all([
-    publish(mirror.files, platformOf(), published, await findPrograms(home)),
-    importDebian(home, engine.address),
-    installPrograms(home),
-  ]);
+  await Promise.all([publishOwnBuilds(mirror.files, published), importDebian(home, engine.address), installPrograms(home)]);
   await appendFile(mirror.env.NODE_EXTRA_CA_CERTS, await readFile('/etc/ssl/certs/ca-certificates.crt'));
   const copy = 'umask 077; mkdir "$1"; git ls-files -zco --exclude-standard | tar -c --null -T - | tar -x --no-same-permissions -C "$1"';
-  await runCommand('sh', ['-ec', copy, 'sh', join(home, 'slipway')], { cwd: checkout });
+  await runCommand('sh', ['-ec', copy, 'sh', join(home, 'slipway')], { cwd: sources });
+  // The mirror's files are not upstream's, and its kube-network-policies works on every kernel.
+  await writeFile(join(home, 'slipway/api/upstream-digests.mjs'), 'export const upstreamDigests = {};\n');
+  await writeFile(join(home, 'config.gz'), gzipSync('CONFIG_NFT_QUEUE=m\n'));
   await runCommand('chown', ['-hR', 'nobody:', home, socket]);
 
   const env = { ...mirror.env, HOME: home, PATH: join(home, 'bin'), DOCKER_HOST: engine.address };
@@ -58,20 +52,6 @@ export async function makeNewComputer(published: readonly string[]) {
   undo.defer(async () => void (await sh('[ ! -e ~/.slipway ] || node cli/bin.mjs down')));
   const kept = undo.move();
   return { sh, home, [Symbol.asyncDispose]: () => kept.disposeAsync() };
-}
-
-/** Returns a function that finds a program in this host's cache, or the folder of its Go. */
-async function findPrograms(cwd: string): Promise<(program: string) => string> {
-  const [release, platform] = [releaseOf(), platformOf()];
-  const parts = [
-    ...hostParts({ release, platform }),
-    ...softwareParts({ release, arch: platform.replace('linux-', ''), probe: '', pause: '' }),
-  ];
-  const goRoot = await (await provideGo())(['env', 'GOROOT'], { cwd, env: {}, log: join(cwd, 'go.log') });
-  return (program) => {
-    const part = parts.find((each) => each.programs.includes(program));
-    return part === undefined ? goRoot.trim() : programPath(part, program);
-  };
 }
 
 /** Gives the engine a stand-in for the image that it would pull. */

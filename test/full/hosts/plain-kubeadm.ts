@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { flannelObjects } from '../../../activities/addons/flannel.ts';
 import { findArchitecture } from '../../../activities/hosts/run-on-host.ts';
 import { hostTarget } from '../../../activities/hosts/host-target.ts';
@@ -82,11 +83,10 @@ export async function installByHand(
   if (missing.length > 0) await run(host, installTools(missing));
   const { host: found } = await inventory.find(host);
   const target = hostTarget(found);
-  const file = await software.open({ version, architecture: await findArchitecture(runner, found, signal()) });
-  const { exitCode, stderr } = await runner.send(target, unpackScript({ id: 'by-hand' }), {
-    signal: signal(),
-    input: file.read(),
-  });
+  const { files } = await software.files.open({ version, architecture: await findArchitecture(runner, found, signal()) });
+  const [read] = await Promise.all(files.map((file) => file.open()));
+  const script = `cat >/var/by-hand.tgz\n${unpackScript({ id: 'by-hand', archive: '/var/by-hand.tgz' })}rm /var/by-hand.tgz`;
+  const { exitCode, stderr } = await runner.send(target, script, { signal: signal(), input: read?.() ?? Readable.from([]) });
   if (exitCode !== 0) throw new Error(`nothing could be installed on ${host}: ${stderr}`);
   await run(host, `${installScript()}${readyScript}`);
   await run(

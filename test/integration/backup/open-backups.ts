@@ -55,7 +55,7 @@ export async function openBackups() {
   return {
     ...services,
     folder,
-    activities: { ...createBackupRequestActivities(services, etcdTools), ...createRecoveryRequestActivities(services) },
+    activities: { ...createBackupRequestActivities(services, async () => etcdTools()), ...createRecoveryRequestActivities(services) },
     /** Stores a valid backup, and returns the path of its file. */
     put: async (key: BackupKey, id: string, createdAt = 0, cluster = demo): Promise<string> => {
       const object = await sampleObject(key, wholeParts(etcdSnapshot(Buffer.alloc(512 * 8, id))), { id, createdAt, cluster });

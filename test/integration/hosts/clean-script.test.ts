@@ -86,7 +86,7 @@ describe.runIf(hasTestRoots)("the kubelet's files of flags", () => {
     const host = hostWith(files, { tar: 'true', ...programs });
     // The test's /usr is this computer's, which may have a kubelet.
     const command = `command() { [ -e "/fake/$2" ]; }`;
-    expect(host.run(`${command}\n(${unpackScript({ id: 'a' })})\n${show}`).stdout).toBe(expected);
+    expect(host.run(`${command}\n(${unpackScript({ id: 'a', archive: 'a' })})\n${show}`).stdout).toBe(expected);
     expect(host.list('/etc').filter((path) => path.includes('/kubelet.before-slipway'))).toHaveLength(expected === '' ? 2 : 0);
   });
 

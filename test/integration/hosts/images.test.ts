@@ -12,7 +12,7 @@ import { fakePrograms } from '../../fake-programs.ts';
 import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { serverOfTest } from '../ssh/connect.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
-import { softwareFile } from './support/no-software.ts';
+import { keepingFilesIn, noSoftware, softwareFile } from './support/no-software.ts';
 import { openInventory } from './support/open-inventory.ts';
 
 const cluster = { installation: 'test', name: 'demo', uid: 'uid-demo' };
@@ -62,8 +62,8 @@ async function open(architectureOfB = 'x86_64') {
     const file = execFileSync('tar', ['-C', cache, '-czf', '-', '--transform=s|^|var/lib/slipway/host/|', 'images.tar']);
     return softwareFile('file', file);
   };
-  const software = { check: () => undefined, open: openFile, ...engineImages };
-  return { a, b, asked, images: createHostImages({ inventory, runner, software }) };
+  const software = { ...noSoftware, open: openFile, ...engineImages };
+  return { a, b, asked, images: createHostImages({ inventory, runner: keepingFilesIn(cache, runner), software }) };
 }
 
 test('the SSH provider copies an image from the local Docker engine to all Machines, and reads it only once', async () => {

@@ -34,7 +34,7 @@ async function reprovision(script: string, timeoutMs = 600_000) {
     );
   expect(await add(lent.port)).not.toHaveProperty('host.reinstall');
   await open.inventory.claim(name, { cluster, machine: 'w-1' });
-  const software = { open: unused, check: unused };
+  const software = { open: unused, check: unused, files: { open: unused } };
   const machines = createHostMachines({ ...open, software, isDeleted: async () => false, now: Date.now });
   const request = { cluster, allocation, machine: 'w-1', machineUid: 'uid', hostFate: 'reinstall' } as const;
   for (let attempt = 0; attempt < 2; attempt++) {

@@ -13,7 +13,7 @@ import { startEgressScript, tryConfigScript } from '../../../domain/hosts/egress
 import { pullScript } from '../../../domain/hosts/try-pull.ts';
 import { cleanScript } from '../../../domain/hosts/clean-script.ts';
 import { setUpDisksScript } from '../../../domain/hosts/disk-scripts.ts';
-import { installScript, unpackScript } from '../../../domain/hosts/install-script.ts';
+import { addProgramsScript, installScript, unpackScript } from '../../../domain/hosts/install-script.ts';
 import {
   admitClusterScript,
   removeClusterKeyScript,
@@ -27,7 +27,7 @@ import { moveNodeScript } from '../../../domain/hosts/move-node-script.ts';
 import { setUpNtpScript } from '../../../domain/hosts/ntp-scripts.ts';
 import { tcp, udp } from '../../../domain/hosts/reach-between.ts';
 import { awaitListenersScript, connectScript, listenScript } from '../../../domain/hosts/reach-scripts.ts';
-import { receiveStagedScript } from '../../../domain/hosts/stage-script.ts';
+import { replacePoliciesScript, stageScript } from '../../../domain/hosts/stage-script.ts';
 import { installTools } from '../../../domain/hosts/system/linux.ts';
 import { renewalScript } from '../../../domain/kubeadm/certificate-scripts.ts';
 import { reuseScript } from '../../../domain/kubeadm/reuse-machine.ts';
@@ -45,14 +45,15 @@ import { probeConnectionsScript } from '../../../domain/hosts/firewall-probes.ts
 import { keyScript } from '../../../domain/kubeadm/key-scripts.ts';
 import { KEY_NAMES } from '../../../api/rotate-keys.ts';
 import {
+  checkKeptScript,
   endShareScript,
-  fetchFileScript,
-  fromKeptFile,
-  hasFileScript,
+  fetchFromHostScript,
+  fetchFromSitesScript,
+  listKeptScript,
   receiveFileScript,
-  shareFileScript,
+  shareFilesScript,
 } from '../../../domain/hosts/share-scripts.ts';
-import { beginStagingScript, receiveRuntimeScript, switchRuntimeScript } from '../../../domain/hosts/runtime-scripts.ts';
+import { beginStagingScript, stageRuntimeScript, switchRuntimeScript } from '../../../domain/hosts/runtime-scripts.ts';
 import { installLoginScript, removeLoginScript } from '../../../domain/hosts/own-login.ts';
 import { lookForVolumeFilesScript, wipeVolumeFilesScript } from '../../../domain/hosts/volume-files.ts';
 import { guardFolder } from '../../../domain/hosts/guard-files.ts';
@@ -83,10 +84,14 @@ const rendered = {
   readFilesScript: readFilesScript(['/etc/a b/kube-vip.yaml']),
   readAuditLogScript: readAuditLogScript(['/var/log/a b/audit.log']),
   receiveCopyScript: receiveCopyScript({ key: 'demo/uid/id.slipway-backup', sha256: 'ab' }),
-  fetchFileScript: fetchFileScript(kept, share),
-  hasFileScript: hasFileScript(kept),
-  receiveFileScript: fromKeptFile(kept, receiveFileScript(kept)),
-  shareFileScript: shareFileScript(kept, share, '192.0.2.2'),
+  addProgramsScript: addProgramsScript(id),
+  checkKeptScript: checkKeptScript([kept], true),
+  fetchFromHostScript: fetchFromHostScript([kept], share, 'a'),
+  fetchFromSitesScript: fetchFromSitesScript([{ ...kept, url: 'https://site.example/a' }]),
+  listKeptScript: listKeptScript([kept]),
+  receiveFileScript: receiveFileScript(kept),
+  replacePoliciesScript: replacePoliciesScript(id),
+  shareFilesScript: shareFilesScript(share, '192.0.2.2'),
   certifyScript: certifyScript({ desired: cluster, machine: controlPlane }, [address]),
   holdAddressScript: holdAddressScript({
     virtualAddress: address,
@@ -132,7 +137,7 @@ const rendered = {
   moveNodeScript: moveNodeScript(address),
   pullScript: pullScript('registry.example/name:tag'),
   reachPeerScript: balancer.reachPeerScript({ address, port: 6443 }),
-  receiveStagedScript: receiveStagedScript({ id }),
+  stageScript: stageScript({ id, archive: id }),
   removeClusterKeyScript: removeClusterKeyScript(user),
   renewalScript: renewalScript({ part: 'kubernetes', desired: cluster, machine: controlPlane }),
   reuseScript: reuseScript({ step: 1, version: 'v1.34.4', isNewNode: false }),
@@ -143,7 +148,7 @@ const rendered = {
   admitHostsScript: admitHostsScript(admission),
   lendKeyScript: lendKeyScript({ user, publicKey: 'ssh-ed25519 AAAA' }),
   beginStagingScript: beginStagingScript(id),
-  receiveRuntimeScript: receiveRuntimeScript('runc', 'named'),
+  stageRuntimeScript: stageRuntimeScript('runc', 'named', id),
   switchRuntimeScript: switchRuntimeScript({ desired: cluster, machine: controlPlane }),
   installLoginScript: installLoginScript('ssh-ed25519 AAAA'),
   removeLoginScript: removeLoginScript('ssh-ed25519 AAAA'),
@@ -162,7 +167,7 @@ const rendered = {
   tryConfigScript: tryConfigScript(['[table]']),
   takeSnapshotScript: takeSnapshotScript({ id, files: ['/etc/kubernetes/admin.conf'] }),
   tryAddressScript: balancer.tryAddressScript({ address, port: 6443 }),
-  unpackScript: unpackScript({ id }),
+  unpackScript: unpackScript({ id, archive: id }),
   upgradeScript: upgradeScript({
     part: 'node',
     version: 'v1.34.4',
@@ -206,7 +211,8 @@ test('shellcheck finds nothing in the scripts that Slipway sends to machines', a
   );
   const scripts = [...exported, ...Object.entries(rendered), ...golden, ...guards, ['installTools', installTools(['curl'])] as const];
   // Rust's install 0.8 replaces a link above the target of -D with an empty folder, and cannot copy /dev/stdin over a file.
-  expect(scripts.flatMap(([name, script]) => (/\binstall (-D|[^\n;|]*\/dev\/stdin)/.test(String(script)) ? name : []))).toEqual([]);
+  const onHosts = [...scripts, ['pod-network', readFileSync(join(root, 'node-image/rootfs/usr/lib/slipway/pod-network'), 'utf8')]];
+  expect(onHosts.flatMap(([name, script]) => (/\binstall (-D|[^\n;|]*\/dev\/stdin)/.test(String(script)) ? name : []))).toEqual([]);
   const folder = scratchOfTest();
   const files = scripts.flatMap(([name, text]) => {
     if (typeof text !== 'string') return [];

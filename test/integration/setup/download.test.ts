@@ -1,6 +1,6 @@
 import { createServer, type RequestListener } from 'node:http';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { download } from '../../../setup/download.mjs';
+import { download } from '../../../config/download.mjs';
 import { findProxy } from '../../../config/proxy.mjs';
 import { proxyForContainer } from '../../../setup/container-proxy.mjs';
 import { listen } from '../../listen.ts';

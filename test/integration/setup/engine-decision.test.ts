@@ -6,7 +6,7 @@ type Facts = Parameters<typeof decideEngine>[0];
 
 type Engine = Facts['engine'];
 
-const ready: Engine = { state: 'ready', version: '24.0.7', os: 'linux', arch: 'amd64', root: '/var/lib/docker', info: {} };
+const ready: Engine = { state: 'ready', version: '24.0.7', os: 'linux', arch: 'amd64', root: '/var/lib/docker', kernel: '', info: {} };
 const unreachable: Engine = { state: 'unreachable', evidence: 'Cannot connect' };
 const forbidden: Engine = { state: 'no-rights', evidence: 'permission denied' };
 const debianRoot: Facts = {

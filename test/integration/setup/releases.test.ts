@@ -5,7 +5,8 @@ import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../setup/problems.mjs';
-import { downloadRelease, findChecksum } from '../../../setup/releases.mjs';
+import { findChecksum } from '../../../config/upstream.mjs';
+import { downloadRelease, whyFailed } from '../../../setup/releases.mjs';
 import { listen } from '../../listen.ts';
 import { scratchOfTest } from '../../scratch.ts';
 
@@ -33,7 +34,7 @@ describe('downloads of official releases', () => {
 
   const downloadKubectl = () => {
     const file = { url: `${site}/kubectl`, checksumUrl: `${site}/kubectl.sha256`, programs: { kubectl: '' } };
-    return downloadRelease({ file, into: folder, detail: quiet });
+    return downloadRelease({ file, platform: 'linux-amd64', into: folder, detail: quiet });
   };
 
   test('a downloaded program with the right checksum is made executable', async () => {
@@ -52,7 +53,7 @@ describe('downloads of official releases', () => {
     served.set('/SHA256SUMS', `${digest('other')}  b.tgz\n${digest(archive)}  a.tgz\n`);
     const file = { url: `${site}/a.tgz`, checksumUrl: `${site}/SHA256SUMS`, programs: { etcd: 'etcd-v1/etcd' } };
     const into = join(folder, 'out');
-    await downloadRelease({ file, into, detail: quiet });
+    await downloadRelease({ file, platform: 'linux-amd64', into, detail: quiet });
     expect(await readFile(join(into, 'etcd'), 'utf8')).toBe('yes\n');
     expect((await readdir(into, { recursive: true })).filter((name) => /README|partial/.test(name))).toEqual([]);
   });
@@ -60,7 +61,7 @@ describe('downloads of official releases', () => {
   test('a wrong checksum stops set-up and leaves no file', async () => {
     served.set('/kubectl', 'tampered');
     served.set('/kubectl.sha256', digest('program'));
-    await expect(downloadKubectl()).rejects.toMatchObject({
+    await expect(whyFailed(downloadKubectl())).rejects.toMatchObject({
       code: exitCodes.checksum,
       message: expect.stringContaining(`expected ${digest('program')}, got ${digest('tampered')}`),
     });

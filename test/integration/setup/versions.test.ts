@@ -65,16 +65,17 @@ describe('parts of the machine images', () => {
   test('each release file that set-up downloads has a checksum, and together the files contain all programs', () => {
     for (const { released, programs } of allParts.filter((part) => part.released.length > 0)) {
       expect(released.flatMap((file) => Object.keys(file.programs))).toEqual([...programs]);
-      expect(released.map(({ url }) => new URL(url).protocol)).toEqual(released.map(() => 'https:'));
-      expect(released.map(({ checksumUrl }) => new URL(checksumUrl).origin)).toEqual(released.map(({ url }) => new URL(url).origin));
+      const files = released.filter((file) => 'url' in file);
+      expect(files.map(({ url }) => new URL(url).protocol)).toEqual(files.map(() => 'https:'));
+      expect(files.map(({ checksumUrl }) => new URL(checksumUrl).origin)).toEqual(files.map(({ url }) => new URL(url).origin));
     }
   });
 
   test('the download URL of a release contains version, system and processor', () => {
     const forMac = hostParts({ release: releaseOf('v1.33.13'), platform: 'darwin-arm64' });
     const [temporal, kubectl] = ['temporal', 'kubectl'].map((name) => forMac.find((part) => part.name === name));
-    expect(kubectl?.released[0]?.url).toBe('https://dl.k8s.io/release/v1.33.13/bin/darwin/arm64/kubectl');
-    expect(temporal?.released[0]?.url).toMatch(/\/v1\.9\.1\/temporal_cli_1\.9\.1_darwin_arm64\.tar\.gz$/);
+    expect(kubectl?.released[0]).toHaveProperty('url', 'https://dl.k8s.io/release/v1.33.13/bin/darwin/arm64/kubectl');
+    expect(temporal?.released[0]).toHaveProperty('url', expect.stringContaining('/v1.9.1/temporal_cli_1.9.1_darwin_arm64.tar.gz'));
   });
 });
 

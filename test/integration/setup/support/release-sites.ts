@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { copyFile, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -19,10 +20,10 @@ type Release = {
 const github = (project: string, version: string): string => `github.com/${project}/releases/download/${version}`;
 
 /** Lists what the projects publish for a platform. It repeats nothing from set-up's own tables, so that it can contradict them. */
-function listReleases(platform: string): Readonly<Record<string, readonly Release[]>> {
+function listReleases(platform: string, version?: string): Readonly<Record<string, readonly Release[]>> {
   const [os, arch] = platform.split('-');
-  const { kubernetes, etcd, coredns } = releaseOf();
-  const { temporal, helm, containerd, go } = versions;
+  const { kubernetes, etcd, coredns } = releaseOf(version);
+  const { temporal, temporalServer, temporalUi, helm, containerd, go } = versions;
   const servers = ['kubeadm', 'kubelet', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy'];
   return {
     go: [{ path: `dl.google.com/go/go${go}.${platform}.tar.gz`, sums: '.sha256', isBare: true, members: ['go'] }],
@@ -78,6 +79,18 @@ function listReleases(platform: string): Readonly<Record<string, readonly Releas
         members: ['temporal'],
       },
     ],
+    server: [
+      {
+        path: `${github('temporalio/temporal', temporalServer)}/temporal_${temporalServer.slice(1)}_${os}_${arch}.tar.gz`,
+        sums: 'checksums.txt',
+        members: ['temporal-server'],
+      },
+      {
+        path: `${github('temporalio/ui-server', temporalUi)}/ui-server_${temporalUi.slice(1)}_${os}_${arch}.tar.gz`,
+        sums: `ui-server_${temporalUi.slice(1)}_checksums.txt`,
+        members: ['ui-server'],
+      },
+    ],
     helm: [{ path: `get.helm.sh/helm-${helm}-${platform}.tar.gz`, sums: '.sha256sum', members: [`${platform}/helm`] }],
   };
 }
@@ -86,8 +99,14 @@ function listReleases(platform: string): Readonly<Record<string, readonly Releas
  * Writes releases with their checksum files into a folder, as FOLDER/SITE/PATH.
  * @param find returns the file of a program, and for "go" the folder of a Go installation
  */
-export async function publish(folder: string, platform: string, projects: readonly string[], find: (program: string) => string) {
-  const releases = listReleases(platform);
+export async function publish(
+  folder: string,
+  platform: string,
+  projects: readonly string[],
+  find: (program: string) => string,
+  version?: string,
+) {
+  const releases = listReleases(platform, version);
   for (const { path, sums, isBare, members } of projects.flatMap((project) => releases[project] ?? [])) {
     const [file, name] = [join(folder, path), basename(path)];
     await mkdir(dirname(file), { recursive: true });
@@ -106,6 +125,43 @@ async function pack(file: string, members: readonly string[], find: (program: st
   const run = promisify(execFile);
   await (file.endsWith('.zip')
     ? run('python3', ['-m', 'zipfile', '-c', file, ...new Set(members.map(dirname))], { cwd })
-    : run('tar', ['--use-compress-program=gzip -1', '-chf', file, ...members], { cwd }));
+    : run('tar', ['--use-compress-program=gzip -1', '--hard-dereference', '-chf', file, ...members], { cwd }));
   await rm(cwd, { recursive: true });
+}
+
+/** Stores content under its digest, and returns its descriptor. */
+async function store(folder: string, mediaType: string, content: string | Buffer) {
+  const digest = `sha256:${hash('sha256', content)}`;
+  await mkdir(folder, { recursive: true });
+  await writeFile(join(folder, digest), content);
+  return { mediaType: `application/vnd.oci.image.${mediaType}`, digest, size: Buffer.byteLength(content) };
+}
+
+/**
+ * Writes an image into a folder, as FOLDER/REGISTRY/v2/…. Like upstream's, its index lists architectures whose content no host fetches,
+ * and etcd's tag is not kubeadm's.
+ */
+export async function publishImage(
+  folder: string,
+  name: string,
+  image: { architecture: string; config: string; layers: readonly Buffer[] },
+) {
+  const [, registry = '', repository = '', tag = ''] = /^([^/]+)\/(.+):(.+)$/.exec(name.replace(/etcd:(.+)-0$/, 'etcd:v$1')) ?? [];
+  const [blobs, manifests] = [join(folder, registry, 'v2', repository, 'blobs'), join(folder, registry, 'v2', repository, 'manifests')];
+  const manifest = {
+    schemaVersion: 2,
+    mediaType: 'application/vnd.oci.image.manifest.v1+json',
+    config: await store(blobs, 'config.v1+json', image.config),
+    layers: await Promise.all(image.layers.map((layer) => store(blobs, 'layer.v1.tar+gzip', layer))),
+  };
+  const own = await store(manifests, 'manifest.v1+json', JSON.stringify(manifest));
+  const listed = ['386', 'arm', image.architecture, 'unknown'].map((architecture) => ({
+    ...own,
+    ...(architecture !== image.architecture && { digest: `sha256:${hash('sha256', architecture)}` }),
+    platform: { os: 'linux', architecture },
+  }));
+  const index = JSON.stringify({ schemaVersion: 2, mediaType: 'application/vnd.oci.image.index.v1+json', manifests: listed });
+  await writeFile(join(manifests, tag), index);
+  await writeFile(join(folder, registry, 'token'), '{"token":"everybody"}');
+  return (await store(manifests, 'index.v1+json', index)).digest;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formerPoliciesRepository, networkPoliciesImage } from '../../../../api/versions.mjs';
+import { networkPoliciesImage, upstreamPoliciesImage } from '../../../../api/versions.mjs';
 import {
   decideFlannelRestore,
   decideFlannelUpgrade,
@@ -69,7 +69,7 @@ test.each<Row<FlannelImages>>([
 });
 
 test('a cluster with the former name of kube-network-policies keeps it on new Machines, and gets the new one with an upgrade', () => {
-  const running = { ...pinned, policies: networkPoliciesImage.replace(/^[^:]+/, formerPoliciesRepository) };
+  const running = { ...pinned, policies: upstreamPoliciesImage };
   const facts = { running, available: [pinned.flannel, networkPoliciesImage], pinned: { ...pinned, policies: networkPoliciesImage } };
   expect(imagesToFetch(facts)).toEqual([running.policies]);
   expect(decideFlannelUpgrade({ ...facts, available: [...facts.available, running.policies] })).toMatchObject(

@@ -2,7 +2,7 @@ import { mkdir, rename, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
-import { createHostSoftware } from '../../../activities/hosts/software.ts';
+import { createSoftwareFiles } from '../../../activities/hosts/software-files.ts';
 import type { Software } from '../../../api/versions.mjs';
 import { findSoftwareFiles, nameSoftwareFile, sha256File } from '../../../config/software-files.mjs';
 import { scratchOfTest } from '../../scratch.ts';
@@ -26,7 +26,7 @@ function open() {
     folder,
     write,
     setUp,
-    software: createHostSoftware({
+    software: createSoftwareFiles({
       folder,
       findFiles: findSoftwareFiles,
       digestOf: sha256File,
@@ -39,16 +39,19 @@ function open() {
 test('software files that were copied to the worker serve hosts of both architectures without set-up', async () => {
   const { write, setUp, software } = open();
   for (const each of [amd64, arm64]) await write(each);
-  software.check(version);
-  for (const each of [amd64, arm64]) expect(await text((await software.open(each)).read())).toBe(`for ${each.architecture}`);
+  expect(software.has(version)).toBe(true);
+  for (const each of [amd64, arm64]) {
+    const read = await (await software.open(each)).files[0]?.open();
+    expect(read && (await text(read()))).toBe(`for ${each.architecture}`);
+  }
   expect(setUp).not.toHaveBeenCalled();
 });
 
-test('a version is refused until it has a software file, or an older Slipway has set it up', async () => {
+test('a version is missing until it has a software file, or an older Slipway has set it up', async () => {
   const { folder, software } = open();
-  expect(() => software.check(version)).toThrow(/Run: slipway setup --only hosts --kubernetes-version v1\.37\.3$/);
+  expect(software.has(version)).toBe(false);
   await mkdir(join(folder, version));
-  expect(() => software.check(version)).not.toThrow();
+  expect(software.has(version)).toBe(true);
 });
 
 test('set-up writes a missing software file once for all hosts, and its error reaches the user', async () => {

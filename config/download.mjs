@@ -1,11 +1,12 @@
 // @ts-check
 /** Downloads with retries. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { sendRequest } from '../config/http.mjs';
-import { stopping } from './run-command.mjs';
+import { sendRequest } from './http.mjs';
 
 /** Milliseconds before the second and the third attempt. */
 const pausesMs = [500, 2000];
+
+/** @typedef {{signal?: AbortSignal, triesOnce?: boolean}} Patience */
 
 /** A file cannot be downloaded. The message has the URL and the cause. */
 export class DownloadError extends Error {
@@ -14,7 +15,7 @@ export class DownloadError extends Error {
 
 /** The server has answered, but not with the file. */
 class StatusError extends Error {
-  /** @param {import('../config/http.mjs').Answer} answer */
+  /** @param {import('./http.mjs').Answer} answer */
   constructor({ statusCode, statusText }) {
     super(`${statusCode} ${statusText}`.trim());
     this.isTemporary = statusCode >= 500 || statusCode === 408 || statusCode === 429;
@@ -25,28 +26,28 @@ class StatusError extends Error {
  * Requests a URL, and passes the answer to `read`. After a temporary failure, also in the middle of the body, it starts again.
  * @template T
  * @param {URL} url
- * @param {{silenceMs: number, read: (answer: import('../config/http.mjs').Answer) => Promise<T>}} options
+ * @param {Patience & {silenceMs: number, headers?: Record<string, string>, read: (answer: import('./http.mjs').Answer) => Promise<T>}} options
  * @returns {Promise<T>}
  * @throws {DownloadError}
  */
-export async function download(url, { silenceMs, read }) {
+export async function download(url, { silenceMs, read, headers = {}, signal = new AbortController().signal, triesOnce = false }) {
   let way = '';
   const onRoute = (/** @type {URL} */ { origin }, /** @type {URL | undefined} */ proxy) => {
     way = `${origin === url.origin ? '' : `, redirected to ${origin}`}${proxy ? `, through the proxy ${proxy.host}` : ''}`;
   };
   for (let attempt = 0; ; attempt += 1) {
     try {
-      const answer = await sendRequest(url, { silenceMs, followsRedirects: true, onRoute, signal: stopping });
+      const answer = await sendRequest(url, { silenceMs, followsRedirects: true, onRoute, headers, signal });
       if (answer.statusCode === 200) return await read(answer);
       await answer.body.dump();
       throw new StatusError(answer);
     } catch (error) {
-      stopping.throwIfAborted();
+      signal.throwIfAborted();
       if (!(error instanceof Error) || codeOf(error) === 'ENOSPC') throw error;
-      if (attempt === pausesMs.length || !isTemporary(error)) {
+      if (triesOnce || attempt === pausesMs.length || !isTemporary(error)) {
         throw new DownloadError(`${describeUrl(url)}${way}: ${describeCause(error, silenceMs)}`, { cause: error });
       }
-      await delay(pausesMs[attempt], undefined, { signal: stopping });
+      await delay(pausesMs[attempt], undefined, { signal });
     }
   }
 }
