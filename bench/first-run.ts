@@ -1,10 +1,16 @@
-/** Times `npm run demo` on a new computer, with downloads and with everything built, and reports the most disk that each used. Needs root. */
+/**
+ * Times `npm run demo` on a new computer with downloads, and reports the most disk that it used. It compares with a run in which everything
+ * is built, or with another checkout. Needs root.
+ *
+ *   npm run bench:first-run -- --checkout ../last-release
+ */
 import { statfsSync } from 'node:fs';
 import { makeNewComputer } from '../test/full/first-run/new-computer.ts';
 import { allProjects } from '../test/full/first-run/published.ts';
+import { readFlags } from './run-bench.ts';
 
-async function measure(name: string, published: readonly string[]): Promise<number> {
-  await using computer = await makeNewComputer(published);
+async function measure(name: string, published: readonly string[], sources?: string): Promise<number> {
+  await using computer = await makeNewComputer(published, sources);
   const freeBytes = (): number => {
     const { bfree, bsize } = statfsSync(computer.home);
     return bfree * bsize;
@@ -19,6 +25,7 @@ async function measure(name: string, published: readonly string[]): Promise<numb
 }
 
 const downloaded = await measure('with downloads', allProjects);
+const { checkout } = readFlags({ checkout: '' });
 // Neither Go nor Temporal's CLI can be built.
-const built = await measure('with everything built', ['go', 'temporal']);
-console.log(`ratio: ${(downloaded / built).toFixed(2)} (aim: at most 0.50)`);
+const other = await (checkout === '' ? measure('with everything built', ['go', 'temporal']) : measure('theirs', allProjects, checkout));
+console.log(`ratio: ${(downloaded / other).toFixed(2)} (aim: at most 0.50)`);

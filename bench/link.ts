@@ -1,6 +1,6 @@
 /**
  * Brings Kubernetes' software to six hosts, with this checkout and with another, over a link from the worker of 40 Mbit/s and over one
- * without a limit. It needs root and `tc`. Both checkouts send the same file.
+ * without a limit. It needs root and `tc`. Both checkouts send the same software file.
  *
  *   npm run bench:link -- --checkout ../last-release
  */

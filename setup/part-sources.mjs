@@ -3,9 +3,11 @@
 import { chmod, copyFile, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { kubernetesRelease } from '../api/upstream.mjs';
+import { versions } from '../api/versions.mjs';
 import { cacheDir, partDir } from '../config/tool-paths.mjs';
 import { buildFromModules, buildFromSource } from './go-build.mjs';
-import { packageProblem } from './problems.mjs';
+import { packageProblem, registryProblem } from './problems.mjs';
 import { installPythonPackage } from './python-package.mjs';
 import { downloadRelease, whyFailed, whyUnavailable } from './releases.mjs';
 import { foldersOnPath, isProgram, runCommand, tryCommand } from './run-command.mjs';
@@ -84,16 +86,18 @@ export async function chooseSource(part) {
   const [file] = part.released;
   if (file === undefined) return { source: 'build' };
   const why = await whyUnavailable(file, part.platform);
-  return why === undefined ? { source: 'release' } : { source: sourceAfterRelease(part), why };
+  return why === undefined ? { source: 'release' } : { source: await sourceAfterRelease(part), why };
 }
 
 /**
+ * A third party's Python package is only for a computer that no site answers. Elsewhere the release is tried again.
  * @param {Part} part
- * @returns {Source}
+ * @returns {Promise<Source>}
  */
-function sourceAfterRelease({ pythonPackage, condaPackage }) {
-  if (pythonPackage !== undefined) return 'package';
-  return condaPackage === undefined ? 'build' : 'conda';
+async function sourceAfterRelease({ pythonPackage, condaPackage, platform }) {
+  if (pythonPackage === undefined) return condaPackage === undefined ? 'build' : 'conda';
+  const ofOtherSite = kubernetesRelease(versions.kubernetes, platform, 'kubectl');
+  return (await whyUnavailable(ofOtherSite, platform)) === undefined ? 'release' : 'package';
 }
 
 /**
@@ -138,7 +142,9 @@ async function fetchPart({ part, source, why, go, work, log, detail, warn }) {
   if (source === 'release') {
     why = await whyFailed(downloadAll({ part, into: join(work, 'release'), detail }));
     if (why === undefined) return { bin: join(work, 'release'), from: 'release' };
-    warn(`cannot download ${why}; instead: ${sourceNames[sourceAfterRelease(part)]}`);
+    const next = await sourceAfterRelease(part);
+    if (next === 'release') throw registryProblem({ registry: `the site of ${part.name}`, evidence: why });
+    warn(`cannot download ${why}; instead: ${sourceNames[next]}`);
   }
   const { pythonPackage: wanted, programs } = part;
   if (wanted !== undefined) {

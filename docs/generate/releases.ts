@@ -20,7 +20,7 @@ export function printReleases(): string {
   return page('Kubernetes versions', {
     from: 'api/kubernetes-releases.mjs',
     parts: [
-      'Other patch releases of these minor versions can be built as well: `slipway setup --kubernetes-version vX.Y.Z`.\n',
+      'Other patch releases of these minor versions work as well; in Docker after `slipway setup --kubernetes-version vX.Y.Z`.\n',
       table(['minor', 'release', 'supported until', 'etcd', 'CoreDNS', 'pause', 'containerd'], components),
       ...removed,
     ],

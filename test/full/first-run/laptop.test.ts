@@ -19,6 +19,7 @@ import { startHomeLab } from '../hosts/home-lab.ts';
 import { createNetwork } from '../hosts/test-hosts.ts';
 import { lendParts, makeLaptop, pretendQueue } from './laptop.ts';
 import { clusterProjects, installUnpinned, publishOwnBuilds } from './published.ts';
+import { until } from '../../e2e/harness/until.ts';
 
 /** The README's recipes, from an installed package, without `slipway setup`. */
 
@@ -42,6 +43,10 @@ const recipe = (words: string): string =>
   (readme.split('```\n').find((block) => block.includes(words)) ?? '').replace(/apply .*/, '$& --yes');
 const kubectl = `${toolPath('kubectl')} --kubeconfig kubeconfig`;
 
+/** Repeats the command while a Machine is too busy to answer it. */
+const readSoftware = (sh: (script: string) => Promise<string>): Promise<string> =>
+  until('the software of all Machines', () => sh('slipway get software').then((said) => (said.includes('is unknown') ? undefined : said)));
+
 const listCompiled = (home: string): readonly string[] =>
   globSync(join(home, '.cache/slipway/*/*/*/source')).filter((path) => readFileSync(path, 'utf8') === 'build\n');
 
@@ -63,7 +68,7 @@ test('three hosts fetch what their sites give them, and the rest from each other
 
   note(await sh('slipway up'));
   await sh(recipe('host add').replace('192.168.1.200', `${lab.freeAddress(200)} --kubernetes-version ${releaseBefore}`));
-  const software = await sh('slipway get software');
+  const software = await readSoftware(sh);
   note(`${software}${await laptop.countSent()} bytes sent`);
   expect(software).toMatch(/kubeadm, kubectl, kubelet: upstream via host node/);
   expect(software).toMatch(/kube-apiserver.*: upstream via host node/);
@@ -121,7 +126,7 @@ test("a cloud's servers fetch their software, and get Slipway's build only where
     `${(await readFile(manifest, 'utf8')).replace('    env:\n', `$&${endpoint}`)}---\n${JSON.stringify(detector)}\n`,
   );
   await sh(`${apply}; slipway get kubeconfig prod -f kubeconfig`);
-  const software = await sh('slipway get software');
+  const software = await readSoftware(sh);
   note(software);
   expect(software.match(/ upstream/g)).toHaveLength(2);
   await sh(`${kubectl} wait nodes --all --for=condition=KernelDeadlock=False; ${kubectl} -n kube-flannel rollout status daemonset/flannel`);

@@ -11,7 +11,7 @@ import type { startHomeLab } from '../hosts/home-lab.ts';
 type Lab = Awaited<ReturnType<typeof startHomeLab>>;
 
 /** All that the user finds on PATH, beside Node.js, Slipway and ssh. */
-const programs = ['sh', 'env', 'tar', 'gzip', 'cat', 'ps'];
+const programs = ['sh', 'env', 'tar', 'gzip', 'ssh-keygen'];
 
 /**
  * Makes a computer with empty caches that has `command` as `slipway`, but neither Go, Docker nor a C compiler. With a `lab`, it has a link

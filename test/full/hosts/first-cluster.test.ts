@@ -34,12 +34,9 @@ const listNodes = () => kubectl('get', 'nodes', '-o', 'jsonpath={.items[*].metad
 function run(command: string) {
   const adapted = command
     .replace('192.168.1.200', lab.freeAddress(200))
-    // The first cluster must install the service by itself.
-    .replace('up --service', 'up')
-    .replace('npm run setup --', 'node /opt/clone/setup/main.mjs')
-    .replaceAll('npx slipway', 'node /opt/clone/cli/slipway.mjs')
+    .replaceAll(/\b(npx )?slipway /g, 'node /opt/clone/cli/slipway.mjs ')
     .replace(/ (apply|recover|delete cluster|host patch) [^|>;]*/, '$& --yes');
-  const env = 'env -i HOME=/home/lender PATH=/opt/tools:/usr/bin:/bin SLIPWAY_CACHE=/opt/cache NO_COLOR=1';
+  const env = 'env -i HOME=/home/lender PATH=/opt/tools:/usr/bin:/bin SLIPWAY_CACHE=/opt/cache SLIPWAY_SOFTWARE=file NO_COLOR=1';
   return execInside(computer, `cd /home/lender; runuser -u lender -- ${env} sh -c ${quote(adapted)}`);
 }
 

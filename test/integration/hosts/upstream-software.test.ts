@@ -41,7 +41,7 @@ async function open({ hasFile = false } = {}) {
     const projects = ['kubernetes', 'etcd', 'containerd', 'runc', 'crictl', 'cni-plugins'];
     await publish(join(folder, 'sites'), 'linux-arm64', projects, () => join(folder, 'program'), wanted.version);
     for (const { name } of listUpstream(wanted).images) {
-      await publishImage(join(folder, 'sites'), name, { architecture: 'arm64', config: name, layers: [Buffer.from(content)] });
+      await publishImage(join(folder, 'sites'), name, { architecture: 'arm64', config: name, layers: [Buffer.from(`${content} layer`)] });
     }
   };
   await release('first');
@@ -78,7 +78,7 @@ test('a host fetches programs and images for its own architecture, and the worke
   const read = await install();
   expect(read('cat usr/bin/kubelet usr/bin/etcdutl opt/slipway/bin/ctr opt/slipway/cni/portmap')).toBe('first'.repeat(4));
   expect(read('stat -c %a usr/bin/kubelet usr/lib/slipway/pod-network etc/systemd/system/kubelet.service')).toBe('755\n755\n644\n');
-  expect(read(`tar -xOf var/lib/slipway/host/images.tar blobs/sha256/${hash('sha256', 'first')}`)).toBe('first');
+  expect(read(`tar -xOf var/lib/slipway/host/images.tar blobs/sha256/${hash('sha256', 'first layer')}`)).toBe('first layer');
   const origins = parseOrigins(read(readOrigins));
   expect(origins['kubelet']).toEqual({
     source: 'upstream',

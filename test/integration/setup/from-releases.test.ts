@@ -96,3 +96,10 @@ test('set-up refuses a mirror that is no URL', async () => {
   const outcome = await host.run(twoTools, { SLIPWAY_MIRROR: 'mirror.test' });
   expect(outcome).toMatchObject({ code: 2, stderr: expect.stringContaining('SLIPWAY_MIRROR must have the form') });
 });
+
+test("set-up takes no third party's copy of Temporal if only its own site fails", async () => {
+  await release(['kubernetes']);
+  await host.install('pip', 'touch "$HOME/asked"');
+  expect(await host.run(['--only', 'temporal'])).toMatchObject({ code: 14, stderr: expect.stringMatching(/the site of temporal .*404/) });
+  expect(await readdir(host.folder)).not.toContain('asked');
+});

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
-import { networkPoliciesImage, upstreamPoliciesImage } from '../../../../api/versions.mjs';
+import { flannelImage, networkPoliciesImage, upstreamPoliciesImage } from '../../../../api/versions.mjs';
 import {
   decideFlannelRestore,
   decideFlannelUpgrade,
   imagesToFetch,
   imagesToInstall,
+  pinnedImages,
   type FlannelImages,
 } from '../../../../domain/addons/flannel-images.ts';
 
@@ -75,4 +76,13 @@ test('a cluster with the former name of kube-network-policies keeps it on new Ma
   expect(decideFlannelUpgrade({ ...facts, available: [...facts.available, running.policies] })).toMatchObject(
     changed(facts.pinned, [networkPoliciesImage]),
   );
+});
+
+test("a cluster gets upstream's kube-network-policies with the first upgrade that fetches it", () => {
+  const running = { flannel: flannelImage, policies: networkPoliciesImage };
+  const available = [...Object.values(running), upstreamPoliciesImage, upstreamPoliciesImage.replace(/:[^:]*$/, '@sha256:00')];
+  const wanted = { ...running, policies: upstreamPoliciesImage };
+  expect(pinnedImages(available.slice(0, -1))).toEqual(running);
+  expect(decideFlannelUpgrade({ running, available, pinned: pinnedImages(available) })).toMatchObject(changed(wanted, [wanted.policies]));
+  expect(decideFlannelUpgrade({ running: wanted, available, pinned: pinnedImages(available) }).action).toBe('keep');
 });
