@@ -336,7 +336,7 @@ services:
       # The store's key and the clusters' backups, shared by both workers.
       - slipway-home:/var/lib/slipway
       - credentials:/var/lib/slipway/credentials
-      # Scratch space of each worker: images that it saves for hosts, and snapshots that it verifies.
+      # Scratch space of each worker: files and images that it sends to hosts, and snapshots that it verifies.
       - /var/cache/slipway
       - /tmp
       # The etcd programs that `slipway backup verify --restore` runs.

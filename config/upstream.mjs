@@ -167,20 +167,24 @@ async function logIn(tokenUrl, patience) {
 }
 
 /**
- * Reads a small file, up to a size limit, because a proxy may send an arbitrarily large page instead.
  * @param {string} official
  * @param {Patience & {headers?: Record<string, string>}} options
  */
 function readText(official, options) {
-  const read = async (/** @type {import('./http.mjs').Answer} */ { body }) => {
-    let text = '';
-    for await (const chunk of body.setEncoding('utf8')) {
-      text += String(chunk);
-      if (text.length > longestText) break;
-    }
-    return text;
-  };
-  return download(locate(official), { ...options, silenceMs: silenceMs.text, read });
+  return download(locate(official), { ...options, silenceMs: silenceMs.text, read: readBeginning });
+}
+
+/**
+ * Reads a small file, up to a size limit, because a proxy may send an arbitrarily large page instead.
+ * @param {import('./http.mjs').Answer} answer
+ */
+async function readBeginning({ body }) {
+  let text = '';
+  for await (const chunk of body.setEncoding('utf8')) {
+    text += String(chunk);
+    if (text.length > longestText) break;
+  }
+  return text;
 }
 
 /**

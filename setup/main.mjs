@@ -17,7 +17,7 @@ import { readVariable } from '../api/environment.mjs';
 import { listUpstream } from '../api/upstream.mjs';
 import { readChecksum, resolveImage } from '../config/upstream.mjs';
 import { withLock } from '../config/lock.mjs';
-import { cacheDir, platformOf } from '../config/tool-paths.mjs';
+import { cacheDir, platformOf, softwareDir } from '../config/tool-paths.mjs';
 import { serverParts } from './part-companions.mjs';
 import { chooseSource, isPresent } from './part-sources.mjs';
 
@@ -92,6 +92,8 @@ async function main(argv) {
     process.stdout.write([...new Set(lines)].join(''));
     return found.every(isComplete) ? exitCodes.ok : exitCodes.incomplete;
   }
+  // Compose mounts this folder, also if it stays empty.
+  if (wanted.mayLeaveSoftware) await mkdir(softwareDir(), { recursive: true });
   if (found.every(isComplete)) {
     process.stderr.write(`set-up: everything is there (${seconds(performance.now() - started)})\n`);
     return exitCodes.ok;

@@ -46,6 +46,7 @@ const schema = z.object({
   SLIPWAY_ALERTS_ADDRESS: listenAddress.optional(),
   SLIPWAY_ALERTS_TOKEN_FILE: z.string().min(1).optional(),
   SLIPWAY_WEB_UI: webAddress.optional(),
+  SLIPWAY_SOFTWARE: z.literal('file', 'must be "file", or not set').optional(),
 } satisfies Partial<Record<VariableName, z.ZodType>>);
 
 export type WorkerConfig = {

@@ -11,6 +11,8 @@ import { machineOf } from './infrastructure-activities.ts';
 
 const atOnce = 10;
 
+const tellInstalling = (waitingFor: string): void => reportProgress({ phase: 'node-problem-detector', waitingFor });
+
 export function createDetectorActivities({ bootstrapper, provider, workload }: Services) {
   return onHostQueue({
     /**
@@ -31,9 +33,8 @@ export function createDetectorActivities({ bootstrapper, provider, workload }: S
           turn.map(async (machine) => {
             const forget = (types: readonly string[]): Promise<void> =>
               workload.forgetConditions(apiAccess(request), machine.name, types, signal);
-            const onProgress = (waitingFor: string): void => reportProgress({ phase: 'node-problem-detector', waitingFor });
-            if (detector !== undefined)
-              await provider.machines.installDetector?.({ ...machineOf({ ...request, machine }), onProgress }, signal);
+            const onMachine = { ...machineOf({ ...request, machine }), onProgress: tellInstalling };
+            if (detector !== undefined) await provider.machines.installDetector?.(onMachine, signal);
             const notRunning = await bootstrapper.configureDetector(sshTarget({ cluster, machine }), detector, { signal, forget });
             left.push(...notRunning.map((what) => `Machine ${machine.name}: ${what}`));
           }),

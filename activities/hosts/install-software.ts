@@ -54,7 +54,7 @@ export function createHostInstaller(
       found,
       id: `${opened.id}-${installRevision}`,
       delivery: { cluster, host, software: opened, isAll: true, onProgress, signal } as const,
-      async replacePolicies(): Promise<void> {
+      replacePolicies: async (): Promise<void> => {
         if (!lacksQueue || opened.assembly === undefined) return;
         await addBuilt(host, request, `kube-network-policies-${versions.networkPolicies}`, replacePoliciesScript, signal);
       },

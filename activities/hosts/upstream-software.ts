@@ -54,8 +54,8 @@ export function createUpstreamSoftware({ downloads, rootfs, digestOf }: Upstream
     },
   });
 
+  const read = (name: string): Promise<string> => readFile(join(rootfs, name), 'utf8');
   const readOwn = async (version: string): Promise<readonly SmallFile[]> => {
-    const read = (name: string): Promise<string> => readFile(join(rootfs, name), 'utf8');
     const shared = sharedFiles.map(async (name) => {
       const content = await read(name);
       return { name, content, mode: content.startsWith('#!') ? 0o755 : 0o644 };

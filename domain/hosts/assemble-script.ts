@@ -32,8 +32,6 @@ export function assemble({ files, images, own }: Ingredients): { readonly script
   const small = [...own, ...origins, ...(images.length === 0 ? [] : [describeParts(parts)])];
   const programs = files.flatMap(({ paths }) => Object.keys(paths));
   const names = [...small.map(({ name }) => name), ...programs, ...(images.length === 0 ? [] : [imagesArchive])];
-  const noteSenders = (name: string, kept: readonly SharedFile[]): string =>
-    `sort -u ${kept.map(senderPath).join(' ')} | sed 's/^/via=/' >>root/${originFolder}/${name}`;
   const script = `set -eu
 rm -rf ${work} ${assembledPath}; mkdir ${work}; cd ${work}
 trap 'rm -rf ${work}' EXIT
@@ -45,6 +43,9 @@ ${images.length === 0 ? '' : packImages(images)}
 tar --create --record-size=256K --file=${assembledPath} --directory=root ${names.join(' ')}`;
   return { script, input: [...within('root', small), ...within('images', layOut(images))] };
 }
+
+const noteSenders = (name: string, kept: readonly SharedFile[]): string =>
+  `sort -u ${kept.map(senderPath).join(' ')} | sed 's/^/via=/' >>root/${originFolder}/${name}`;
 
 const within = (folder: string, files: readonly SmallFile[]): readonly SmallFile[] =>
   files.map((file) => ({ ...file, name: `${folder}/${file.name}` }));

@@ -8,7 +8,6 @@ import { defined } from '../../api/defined.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import { RUNTIME_PART_NAMES } from '../../api/runtime.ts';
 import { originFolder } from '../../api/upstream.mjs';
-import { softwarePath } from '../hosts/machine-scripts.ts';
 
 export const PROGRAMS = ['kernel', 'kubelet', 'containerd', 'runc', 'cniPlugins', 'etcd', 'coredns', 'flannel'] as const;
 type Program = (typeof PROGRAMS)[number];
@@ -33,7 +32,7 @@ say cniPlugins /opt/cni/bin/portmap
 tasks=$(ctr --namespace k8s.io tasks list --quiet)
 ctr --namespace k8s.io containers list | grep -F "\${tasks:-none}" | sed -nE 's,.*/(etcd|coredns|flannel):([^ @]+).*,\\1 \\2,p'
 source='its system'
-[ ! -e ${softwarePath} ] || source='software file'
+[ ! -e /opt/slipway/versions ] || source='software file'
 [ ! -d /usr/lib/slipway/containerd ] || source='Machine image'
 echo "kubernetes:source=$source"
 cd /${originFolder} 2>/dev/null && grep -H . -- *`;

@@ -73,7 +73,7 @@ test('three hosts fetch what their sites give them, and the rest from each other
   expect(software).toMatch(/kubeadm, kubectl, kubelet: upstream via host node/);
   expect(software).toMatch(/kube-apiserver.*: upstream via host node/);
   expect(software).toMatch(/containerd.*: upstream via host node/);
-  expect(software.match(/flannel: upstream via the worker/g)).toHaveLength(1);
+  expect(software.match(/flannel[^;]*: upstream via the worker/g)).toHaveLength(1);
   await sh('slipway backup create cluster/lab; slipway backup verify cluster/lab --restore');
 
   sites.faultFor = () => undefined;

@@ -13,6 +13,11 @@ type Lab = Awaited<ReturnType<typeof startHomeLab>>;
 /** All that the user finds on PATH, beside Node.js, Slipway and ssh. */
 const programs = ['sh', 'env', 'tar', 'gzip', 'ssh-keygen'];
 
+const find = (program: string): string =>
+  foldersOnPath()
+    .map((folder) => join(folder, program))
+    .find(existsSync) ?? program;
+
 /**
  * Makes a computer with empty caches that has `command` as `slipway`, but neither Go, Docker nor a C compiler. With a `lab`, it has a link
  * of its own to the hosts' network, with that rate in both directions, and `ssh node1` works. Needs root.
@@ -30,10 +35,6 @@ export async function makeLaptop(options: {
   undo.defer(() => rm(home, { recursive: true, force: true }));
   const bin = join(home, 'bin');
   await mkdir(bin);
-  const find = (program: string): string =>
-    foldersOnPath()
-      .map((folder) => join(folder, program))
-      .find(existsSync) ?? program;
   await Promise.all(programs.map((program) => symlink(find(program), join(bin, program))));
   await Promise.all([symlink(process.execPath, join(bin, 'node')), symlink(command, join(bin, 'slipway'))]);
   if (lab !== undefined) {
