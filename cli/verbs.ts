@@ -15,6 +15,7 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
     { verb: 'up', summary: "start Temporal's server and a worker here", load: () => import('./commands/up.ts') },
     { verb: 'user', summary: 'let another user of this computer in, also to read only', load: () => import('./commands/user.ts') },
     { verb: 'down', summary: 'stop what `up` started', load: () => import('./commands/down.ts') },
+    { verb: 'move', summary: 'hand the installation to a host that stays on, or bring it back', load: () => import('./commands/move.ts') },
     {
       verb: 'status',
       summary: 'show whether Temporal, the worker and Docker are running; or a fleet',

@@ -71,6 +71,7 @@ export const slowParts = {
   'hosts-in-place': full('hosts/upgrade-in-place', 'hosts/settings', 'hosts/change-endpoint'),
   'hosts-grow': full('hosts/grow', 'hosts/no-spare-host'),
   'hosts-lost': full('hosts/lost-host'),
+  'hosts-move': full('hosts/move', 'hosts/move-killed', 'hosts/move-to-pool'),
   'hosts-mishaps': full('hosts/own-mishaps'),
   'hosts-recovery': full('hosts/recover-one', 'hosts/recover-three'),
   'hosts-care': full('hosts/patch', 'hosts/certificates', 'hosts/probes', 'hosts/new-address', 'hosts/adopt-kubeadm'),

@@ -4,6 +4,7 @@ import { findAdoptable } from '../activities/entry/adopt-activities.ts';
 import type { ClusterMarks } from '../activities/continuation/cluster-marks.ts';
 import { createWorkflowKeeper, type WorkflowKeeper } from '../activities/continuation/workflow-keeper.ts';
 import type { Inventory } from '../activities/hosts/inventory.ts';
+import { runsSlipway } from '../activities/hosts/own-host.ts';
 import type { Services } from '../activities/services/services.ts';
 import type { Store } from '../activities/seams/store.ts';
 import { createWorkflowRuns, type RunStart } from '../activities/temporal/workflow-runs.ts';
@@ -49,7 +50,13 @@ const adoptionMs = 30_000;
 /** Creates what continues this installation's clusters and fleets from the store. */
 export function composeKeeper(
   services: Services,
-  { client, store, marks, inventory }: { client: Client; store: Store; marks: ClusterMarks; inventory: Inventory },
+  {
+    client,
+    store,
+    marks,
+    inventory,
+    isShared,
+  }: { client: Client; store: Store; marks: ClusterMarks; inventory: Inventory; isShared: boolean },
 ): WorkflowKeeper {
   const { host: own, records, secrets, schedules, patchSchedules, now } = services;
   const runs = createWorkflowRuns({ client, start });
@@ -74,6 +81,10 @@ export function composeKeeper(
       serves({ ...record, host: record.allocation?.host ?? own })
         ? findAdoptable(services, record, AbortSignal.timeout(adoptionMs))
         : undefined,
+    findOwnHosts: isShared
+      ? undefined
+      : async (cluster) =>
+          new Map((await inventory.listOf(cluster)).map(({ host, claim }) => [claim?.machine ?? '', !!runsSlipway(host.facts)])),
     async forget({ name, uid }, how) {
       await Promise.all([schedules.remove(name), patchSchedules.remove(name)]);
       await records.markDeleted(uid, now(), how);

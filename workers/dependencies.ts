@@ -125,7 +125,9 @@ export async function composeActivities(
   };
 
   const marks = createClusterMarks(services);
-  const keeper = composeKeeper(services, { client, store, marks, inventory: hosts.inventory });
+  // Workers on several hosts can share the store only if it is PostgreSQL.
+  const isShared = config.store.kind !== 'directory';
+  const keeper = composeKeeper(services, { client, store, marks, inventory: hosts.inventory, isShared });
   /** True if this installation must leave a cluster alone, because it is another's or has moved on from its stored state. */
   const isHeld = async (uid: string) => (await fence.isTaken(uid)) || (await records.load(uid))?.work?.movedOn !== undefined;
   const { leases, tell: tellFence } = composeFencing(client, services);
@@ -135,8 +137,6 @@ export async function composeActivities(
     if (record.work?.movedOn === undefined) await mirrors.recorded(record);
   };
   const uptime = trackUptime({ now, ping: () => Promise.all([client.workflowService.getSystemInfo({}), store.get(IDENTITY_KEY)]) });
-  // Workers on several hosts can share the store only if it is PostgreSQL.
-  const isShared = config.store.kind !== 'directory';
   const runOn = createRunOnHost(client, {
     workflowType: workflowTypes.runOnHost,
     taskQueue: controlTaskQueue,

@@ -1,7 +1,11 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Store, StoreValues } from '../activities/seams/store.ts';
+import { StoreUnavailableError } from '../activities/store/errors.ts';
 import { openFileValues } from '../activities/store/file-store.ts';
 import { ensureStoreIdentity, readCopyMark } from '../activities/store/store-identity.ts';
 import type { StoreAddress } from '../api/store-address.ts';
+import { movedMark } from '../domain/move/move-scripts.ts';
 
 type Closable = { readonly close: () => Promise<void> };
 
@@ -16,6 +20,11 @@ export type OpenStore = Store &
  * @throws StoreUnavailableError, StoreVersionError
  */
 export async function openStore(address: StoreAddress): Promise<OpenStore> {
+  if (address.kind === 'directory' && existsSync(join(address.path, movedMark))) {
+    throw new StoreUnavailableError(
+      `the store in ${address.shown} has moved to another computer, so no worker starts on it. Run "slipway up" or "slipway move" where the move began.`,
+    );
+  }
   const values = await openValues(address, { create: true });
   try {
     return { ...values, id: await ensureStoreIdentity(values, address.shown), copiedAt: (await readCopyMark(values))?.at };

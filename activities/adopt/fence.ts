@@ -132,13 +132,17 @@ export function createFence({ store, records, secrets, destination, inventory, r
       );
     },
 
-    /** Marks the cluster as this installation's. Returns the places that could not be marked, because a recovery must not need them. */
-    async takeOver(cluster: ClusterIdentity, signal: AbortSignal): Promise<readonly string[]> {
+    /**
+     * Marks the cluster as this installation's. Returns the places that could not be marked, because a recovery must not need them.
+     * @param from a copy has this store's ID, so the mark names another. This store ignores it, because it is no later than its own record
+     */
+    async takeOver(cluster: ClusterIdentity, signal: AbortSignal, from?: 'from a copy of this store'): Promise<readonly string[]> {
       const { latest } = await readMarks(cluster);
       // Stays ahead of the last take-over, whose clock may have been ahead of this one.
-      const own = latest?.installation === store.id ? latest : { installation: store.id, at: Math.max(now(), (latest?.at ?? 0) + 1) };
+      const own =
+        latest?.installation === store.id && !from ? latest : { installation: store.id, at: Math.max(now(), (latest?.at ?? 0) + 1) };
       await store.put(managerKey(cluster.uid), encodeDocument('manager', own));
-      const mark = await markOf(cluster.uid, own);
+      const mark = await markOf(cluster.uid, from ? { ...own, installation: `${store.id}-moved-back` } : own);
       const [runOn, script] = [createRunOnHost(runner), writeMarkScript(cluster.uid, mark)];
       const unmarked: string[] = [];
       await Promise.all([

@@ -3,6 +3,7 @@ import { adoptedState, type AdoptableCluster } from '../../domain/recovery/adopt
 import { continuedState, decideContinuation, withMovedOn, type Continuation } from '../../domain/recovery/decide-continuation.ts';
 import { endOf, type ClusterState } from '../../domain/state/cluster-state.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { Machine } from '../../domain/state/machine.ts';
 import { automatic } from '../../domain/state/operation.ts';
 import { runningSteps } from '../../domain/state/plan-parts.ts';
 import type { Store } from '../seams/store.ts';
@@ -26,6 +27,8 @@ export type ContinueDeps = Pick<Services, 'records' | 'now'> & {
   readonly findAdoptable: (record: ClusterRecord) => Promise<AdoptableCluster | undefined>;
   /** Reads what a cluster shows of itself. Undefined: it was compared with the store already, or this worker cannot reach it. */
   readonly look: (state: ClusterState) => Promise<Shown | undefined>;
+  /** Returns whether this worker runs on each Machine's host, by the Machine's name. Undefined: workers on several hosts share the store. */
+  readonly findOwnHosts?: ((cluster: ClusterIdentity) => Promise<ReadonlyMap<string, boolean>>) | undefined;
   /** Removes the schedules and secrets of a cluster that has ended, and writes its tombstone. */
   readonly forget: (identity: ClusterIdentity, how?: 'released') => Promise<void>;
 };
@@ -49,8 +52,11 @@ export async function continueCluster(
   await repairRecord(deps, name);
   const first = await inspect(deps, name, asker);
   const movedOn = await findMovedOn(deps, first, () => inspect(deps, name, asker));
-  if (first.decision.action === 'leave' && movedOn === undefined) return undefined;
-  const reasons = movedOn === undefined ? first.decision.reasons : ['the cluster has moved on'];
+  const ownHosts = (first.state && (await deps.findOwnHosts?.(first.state.identity).catch(ifDamaged(undefined)))) ?? new Map();
+  const isKept = first.decision.action === 'leave' && movedOn === undefined;
+  if (isKept && (first.state === undefined || withOwnHosts(first.state, ownHosts) === first.state)) return undefined;
+  const why = isKept ? ['Slipway runs on another host'] : first.decision.reasons;
+  const reasons = movedOn === undefined ? why : ['the cluster has moved on'];
   const reason = reasons.join('; ');
   // Ends the workflow before its steps, which it would take for failed, and before the last read, so that it answers nothing after that.
   if (first.run?.isOpen === true) await deps.runs.end(first.run, reason);
@@ -58,7 +64,7 @@ export async function continueCluster(
   if (state === undefined || run?.isOpen === true) return undefined;
   if (movedOn !== undefined || (decision.action === 'continue' && decision.stopsSteps)) await endSteps(deps, state, run, reason);
   const held = movedOn === undefined ? state : withMovedOn(state, movedOn, deps.now());
-  const saved = await save(deps, held, record);
+  const saved = await save(deps, withOwnHosts(held, ownHosts), record);
   const end = endOf(state);
   if (end !== undefined) {
     await deps.forget(state.identity, end === 'released' ? end : undefined);
@@ -67,6 +73,14 @@ export async function continueCluster(
   const args = [{ name, state: saved, stored: saved.version }];
   await deps.runs.begin({ workflowId: deps.workflow.idOf(name), type: deps.workflow.type }, { args, reason });
   return { reasons, wasOlder: first.run?.generation === 'older' && first.run.isOpen };
+}
+
+const flip = ({ runsSlipway, ...machine }: Machine): Machine => (runsSlipway ? machine : { ...machine, runsSlipway: true });
+
+/** Returns the state with `runsSlipway` as it is now, after the installation has moved; the same object if that is right already. */
+function withOwnHosts(state: ClusterState, ownHosts: ReadonlyMap<string, boolean>): ClusterState {
+  const isWrong = ({ name, runsSlipway }: Machine): boolean => ownHosts.get(name) === (runsSlipway !== true);
+  return state.machines.some(isWrong) ? { ...state, machines: state.machines.map((each) => (isWrong(each) ? flip(each) : each)) } : state;
 }
 
 /** Replaces a damaged record by the state that the cluster's workflow has saved last, if Temporal's history has that one or a later one. */

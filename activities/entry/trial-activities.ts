@@ -11,7 +11,7 @@ import { replaceFirstHostKey } from '../hosts/first-contact.ts';
 import { withKey } from '../hosts/add-host.ts';
 import { lookAndAddModules } from '../hosts/add-modules.ts';
 import { judgeHost } from '../../domain/hosts/judge-host.ts';
-import { type ProvisionerAnswer, type ProvisionerRefusal } from '../../api/provisioner-protocol.ts';
+import { accepted } from '../hosts/own-server.ts';
 
 /** `uid` is that of the trial's own cluster, which exists only in the provisioner's tags. */
 export type Trial = { readonly pool: string; readonly uid: string; readonly hasEndpoint: boolean };
@@ -147,9 +147,4 @@ export function createTrialActivities({ inventory, store, now }: Deps) {
 
 function demand(isTrue: boolean, otherwise: string): void {
   if (!isTrue) throw new Error(otherwise);
-}
-
-function accepted<Answer extends ProvisionerAnswer>(answer: Answer | ProvisionerRefusal): Answer {
-  if (answer.kind === 'Refusal') throw new Error(`${answer.reason}: ${answer.message}`);
-  return answer;
 }

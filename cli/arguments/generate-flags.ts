@@ -103,15 +103,21 @@ function readCloud({ infrastructure: name, parameter = [], virtualAddress }: Gen
   const { needs, balances } = CLOUDS[name];
   const refuse = (what: string, next: string) => new UsageError({ what, next: [next, `docs/${name}.md has an example`] });
   if (balances && virtualAddress !== undefined) throw refuse(`the endpoint at ${name} is its load balancer`, 'leave out --virtual-address');
-  const entries = parameter.map((text) => {
+  const parameters = readParameters(parameter, refuse);
+  const missing = needs.find((needed) => !(needed in parameters));
+  if (missing !== undefined) throw refuse(`${name} needs the parameter ${missing}`, `add --parameter ${missing}=…`);
+  return { name, parameters };
+}
+
+/** Parses the values of --parameter. */
+export function readParameters(texts: readonly string[], refuse = (what: string, next: string) => new UsageError({ what, next: [next] })) {
+  const entries = texts.map((text) => {
     const [, key, value] = /^(\w+)=(.+)$/.exec(text) ?? [];
     if (key === undefined || value === undefined) throw refuse('--parameter needs a name and a value', 'write it as in --parameter cpu=4');
     const isList = /^(nodes|nameServers|sshNetworks)$/.test(key) || (key === 'serverType' && value.includes(','));
     return [key, isList ? value.split(',') : /^(cpu|vlan)$/.test(key) && /^\d+$/.test(value) ? Number(value) : value] as const;
   });
-  const missing = needs.find((needed) => !entries.some(([key]) => key === needed));
-  if (missing !== undefined) throw refuse(`${name} needs the parameter ${missing}`, `add --parameter ${missing}=…`);
-  return { name, parameters: Object.fromEntries(entries) };
+  return Object.fromEntries(entries);
 }
 
 export type ClusterFlags = { readonly cluster: string; readonly targetNamespace?: string };

@@ -1,13 +1,18 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
+import { PassThrough } from 'node:stream';
 import { z } from 'zod';
 import { requireBackupId } from '../../client/backup/request.ts';
 import { BackupDestinationError, BackupUnusableError, messageOf, UsageError } from '../../client/errors.ts';
+import { localHome } from '../../client/local/home.ts';
+import { findMoved } from '../../client/moved/move-record.ts';
+import { shellWord } from '../../client/shell-word.ts';
 import { askSealed } from '../../client/temporal/sealed-answers.ts';
 import { sendRequest } from '../../config/http.mjs';
 import type { BackupLocation } from '../../workflows/contracts/backup-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { keepOutOfGit } from '../keep-out-of-git.ts';
+import { runThere } from '../move/on-host.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
@@ -74,6 +79,12 @@ async function fetchWhole(location: BackupLocation, path: string): Promise<void>
 
 async function source(location: BackupLocation): Promise<AsyncIterable<Uint8Array>> {
   if (location.kind === 'file') {
+    const moved = findMoved(localHome());
+    if (moved !== undefined) {
+      const output = new PassThrough();
+      runThere(moved, 'reading the backup', `cat ${shellWord(location.path)}`, { output }).catch((error: Error) => output.destroy(error));
+      return output;
+    }
     if (existsSync(location.path)) return createReadStream(location.path);
     throw new BackupDestinationError({
       what: `the backup is in ${location.path} on the worker's host, which this host cannot read`,

@@ -14,8 +14,11 @@ import { defined } from '../../api/defined.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { readKeyFile, sealKey } from './key-file.ts';
+import { ensureForward } from '../move/forward-ports.ts';
 import { renderNext } from '../render/next.ts';
 import { renderTable } from '../render/table.ts';
+import { localHome } from '../../client/local/home.ts';
+import { findMoved } from '../../client/moved/move-record.ts';
 import { shellWord } from '../../client/shell-word.ts';
 import { untilDetached } from '../signals.ts';
 import { withTemporal } from '../with-temporal.ts';
@@ -56,12 +59,15 @@ export async function openBackup(cluster: string, given: string | undefined, fla
   await keepOutOfGit(flags.filename);
   const { id, pages } = await ask(cluster, given, flags, { verb: 'open', ttlMs: flags.ttl });
   const { kubeconfig, host, port, until }: OpenBackup = JSON.parse(textOf(pages));
-  writeStory(`backup ${id} can be read at 127.0.0.1:${port} on ${host} until ${describeDateTime(until)}`);
+  const isMoved = findMoved(localHome()) !== undefined;
+  if (isMoved) await ensureForward(localHome(), port);
+  const at = isMoved ? hostname() : host;
+  writeStory(`backup ${id} can be read at 127.0.0.1:${port} on ${at} until ${describeDateTime(until)}`);
   if (flags.filename === undefined) writeData(kubeconfig);
   else writePrivateFile(flags.filename, kubeconfig);
   writeStory(
     renderNext([
-      ...(host === hostname() ? [] : [`ssh -N -L ${port}:127.0.0.1:${port} ${shellWord(host)}   (because the worker runs there)`]),
+      ...(at === hostname() ? [] : [`ssh -N -L ${port}:127.0.0.1:${port} ${shellWord(host)}   (because the worker runs there)`]),
       ...(flags.filename === undefined ? [] : [`kubectl --kubeconfig ${shellWord(flags.filename)} get namespaces`]),
       `slipway backup close ${cluster} ${id}`,
     ]),

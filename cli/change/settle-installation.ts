@@ -37,7 +37,7 @@ export async function settleAfterwards(session: TemporalSession): Promise<void> 
 
 function settling(session: TemporalSession, { isFirst, isKeyExported }: Readonly<Record<'isFirst' | 'isKeyExported', boolean>>): Settling {
   const home = localHome();
-  const wantsService = isFirst && !isInstalled(home);
+  const wantsService = isFirst && !isInstalled(home) && session.target.origin !== 'moved';
   const obstacle = wantsService ? findServiceObstacle(home) : undefined;
   const installs = wantsService && obstacle === undefined;
   return {

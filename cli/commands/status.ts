@@ -6,7 +6,7 @@ import { observeStatus, type LocalStatus } from '../local/status.ts';
 import type { ComponentStatus } from '../local/component-status.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
-import { renderNext } from '../render/next.ts';
+import { asTyped, renderNext } from '../render/next.ts';
 import { renderColumns } from '../render/table.ts';
 import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
 import { warnIfOpen } from '../local/closing.ts';
@@ -31,7 +31,8 @@ export function register(command: Command): void {
       else {
         writeData(renderStatus(status.components, Date.now(), colorsFor(process.stdout)));
         const entrances = describeEntrances(localHome(), answers('web ui'), status.closed === undefined ? status.webUi : undefined);
-        if (entrances !== undefined) writeStory(entrances);
+        if (status.movedTo !== undefined) writeStory(asTyped(`Slipway has moved to ${status.movedTo}. Its Web UI: slipway ui`));
+        else if (entrances !== undefined) writeStory(entrances);
         if (status.service === 'none' && status.components.some(({ pid }) => pid !== undefined)) {
           writeStory(
             'Slipway is not a service, so it stays down and takes no backups after a reboot or a crash. To change that: slipway up --service',

@@ -5,10 +5,12 @@ import { storeAddressForms, type StoreAddress } from '../../api/store-address.ts
 import { ConflictError, UsageError } from '../../client/errors.ts';
 import { localHome, requireStoreAddress, shownStore } from '../../client/local/home.ts';
 import { runningRecord } from '../../client/local/process-record.ts';
+import { findMoved } from '../../client/moved/move-record.ts';
 import { shellWord } from '../../client/shell-word.ts';
 import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { knownVariables, mergeVariables, saveVariables, useSavedVariables } from '../local/saved-variables.ts';
 import { runStoreTool } from '../local/store-tool.ts';
+import { passOn } from '../move/on-host.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { renderNext } from '../render/next.ts';
@@ -54,6 +56,8 @@ export function register(command: Command): void {
 
 async function changeKey({ file }: { readonly file?: string }): Promise<void> {
   const home = useSavedVariables();
+  const moved = findMoved(home);
+  if (moved !== undefined && file === undefined) return void (await passOn(moved, ['store', 'key', 'change']));
   refuseWhileUsed(addressOf(undefined, '').shown, 'and could no longer read it', 'the key was not changed');
   const answer = await runStoreTool(
     { kind: 'changeKey', ...(file !== undefined && { path: resolve(file) }) },
@@ -79,6 +83,10 @@ async function changeKey({ file }: { readonly file?: string }): Promise<void> {
 
 function refuseWhileUsed(store: string, consequence: string, unchanged: string): void {
   const home = localHome();
+  const moved = findMoved(home);
+  if (moved !== undefined && store === shownStore(home)) {
+    throw new ConflictError({ what: `the store has moved to ${moved.host}`, unchanged, next: ['slipway move   (brings it back)'] });
+  }
   const worker = runningRecord(home, 'worker');
   if (worker === undefined || (worker.store ?? shownStore(home)) !== store) return;
   throw new ConflictError({

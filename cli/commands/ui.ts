@@ -4,11 +4,14 @@ import { messageOf, NotAllowedError, NotFoundError, SetupError } from '../../cli
 import { localHome } from '../../client/local/home.ts';
 import { readRecord, runningRecord } from '../../client/local/process-record.ts';
 import { lastLogLines } from '../../client/local/read-files.ts';
+import { findMoved } from '../../client/moved/move-record.ts';
 import { describeInstallation } from '../../client/temporal/installation.ts';
 import { resolveTarget } from '../../client/temporal/target.ts';
 import { sendRequest } from '../../config/http.mjs';
 import { credentialFiles, findIssuedToken } from '../local/credentials.ts';
 import { LINK_MINUTES, linksPath } from '../local/web-ui-gate.ts';
+import { forwardInstallation } from '../move/forward-ports.ts';
+import { passOn } from '../move/on-host.ts';
 import { writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 
@@ -22,6 +25,12 @@ export function register(command: Command): void {
         'If you reach the Web UI at another address than the worker names, as through SSH, set SLIPWAY_WEB_UI.',
     )
     .action(async () => {
+      const moved = resolveTarget().origin === 'moved' ? findMoved(localHome()) : undefined;
+      if (moved !== undefined) {
+        const link = await passOn(moved, ['ui']);
+        if (link === undefined) return;
+        return writeData(link.replace(`:${moved.ports.uiPort}/`, `:${await forwardInstallation(localHome(), 'uiPort')}/`));
+      }
       const { webUi, token } = await findWebUi();
       if (token === undefined) return writeData(`${webUi}\n`);
       // A browser sends nothing after "#" to a server, so a preview of the link does not use it up.

@@ -1,15 +1,17 @@
 import { Option, type Command } from 'commander';
 import { defined } from '../../api/defined.ts';
 import { readVariable, variables } from '../../api/environment.mjs';
-import { UsageError } from '../../client/errors.ts';
+import { ConflictError, UsageError } from '../../client/errors.ts';
 import { localHome, prepareHome, requireStoreAddress, type LocalHome } from '../../client/local/home.ts';
 import { withHomeLock } from '../../client/local/lock.ts';
 import { readRecord, type ProcessRecord } from '../../client/local/process-record.ts';
 import { defaultSimulatorSpeed, ensureSimulator, hasSavedClusters } from '../../client/local/simulator.ts';
+import { findMoved, readMove } from '../../client/moved/move-record.ts';
 import { prepareNamespace } from '../../client/temporal/prepare-namespace.ts';
 import { isConfigured, resolveTarget } from '../../client/temporal/target.ts';
 import { slipwayVersion } from '../../client/version.ts';
 import { listStoreCopies } from '../../config/store-copies.mjs';
+import { decideMove } from '../../domain/move/move.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { otherEngineHere } from '../local/other-engine.ts';
 import { parsePort, rememberedPorts } from '../local/ports.ts';
@@ -50,7 +52,8 @@ export function register(command: Command): void {
         'Running processes are kept, except a worker of another version, which is replaced. Every stored cluster and fleet is continued.\n' +
         "The worker's variables, such as SLIPWAY_BACKUPS, stay set until you change them; an empty value removes one.\n" +
         'Closes the installation unless you have chosen --open: only who can read SLIPWAY_HOME can use it (docs/security.md).\n' +
-        'If TEMPORAL_ADDRESS or a profile names a server, only the worker is started.',
+        'If TEMPORAL_ADDRESS or a profile names a server, only the worker is started.\n' +
+        "After `slipway move`, does all this on that host, which gets this computer's variables and version of Slipway.",
     )
     .option('--port <port>', `port of Temporal's server (SLIPWAY_TEMPORAL_PORT, default ${variables.SLIPWAY_TEMPORAL_PORT.default})`)
     .option('--ui-port <port>', `port of its Web UI (SLIPWAY_UI_PORT, default ${variables.SLIPWAY_UI_PORT.default})`)
@@ -75,13 +78,18 @@ export function register(command: Command): void {
     });
 }
 
+const loadMove = () => import('../move/settle-move.ts');
+
 /** Compiles nothing, because clusters would go without backups and remediation meanwhile. */
 async function startForService(home: LocalHome, flags: UpFlags & HiddenFlags): Promise<void> {
+  if (readMove(home) !== undefined && (await (await loadMove()).settleMove(home, 'boot'))) return;
   await chooseClosing(home, {}, { mayCompile: false });
   await startProcesses(home, flags, { usesDocker: true });
 }
 
 function tellNext({ hasOwnServer, installation }: RunningInstallation): void {
+  const moved = findMoved(localHome());
+  if (moved !== undefined) return writeStory(`\nSlipway runs on ${moved.host}.\n${renderNext(['slipway status'])}`);
   writeStory(
     `\n${describeEntrances(localHome(), hasOwnServer, installation?.webUi) ?? 'Web UI:   use the Web UI of your own Temporal server'}`,
   );
@@ -99,6 +107,7 @@ export async function bringUp(flags: UpFlags, { usesDocker = true, mayCompile = 
   choosePorts(home, flags);
   parseSpeed(flags.simulatorSpeed ?? defaultSimulatorSpeed);
   prepareHome(home);
+  if (readMove(home) !== undefined && (await (await loadMove()).settleMove(home, 'up', flags))) return { hasOwnServer: false };
   await chooseClosing(home, flags, { mayCompile });
   const isService = flags.service === true || isInstalled(home);
   const copies = listStoreCopies(home.root);
@@ -133,6 +142,9 @@ async function startProcesses(
 ): Promise<RunningInstallation> {
   const { port, uiPort } = choosePorts(home, flags);
   return withHomeLock(home, async () => {
+    if (decideMove(readMove(home)?.phase, 'up').action !== 'here') {
+      throw new ConflictError({ what: 'the installation has just moved', unchanged: 'nothing was started', next: ['slipway up'] });
+    }
     const server = isConfigured() ? undefined : await ensureTemporalServer({ home, port, uiPort });
     if (server !== undefined) tell("Temporal's server", server);
     const untilWebUi = server?.record.isClosed === true ? await ensureWebUi(home, server.record) : undefined;

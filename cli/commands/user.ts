@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { readVariable } from '../../api/environment.mjs';
@@ -7,12 +7,14 @@ import { ConflictError, NotFoundError, UsageError } from '../../client/errors.ts
 import { localHome, prepareHome, type LocalHome } from '../../client/local/home.ts';
 import { withHomeLock } from '../../client/local/lock.ts';
 import { readRecord } from '../../client/local/process-record.ts';
+import { findMoved } from '../../client/moved/move-record.ts';
 import { noteRemovedUser, readRemovedUsers } from '../../config/removed-users.mjs';
 import { loadTemporalConfig, readOwnerProfile } from '../../config/temporal-config.mjs';
 import { keepOutOfGit } from '../keep-out-of-git.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { TOKEN_REFRESH_MS } from '../local/closed-server.ts';
 import { issueToken, listUsers, ownUsers, renderProfile, revokeToken, type User } from '../local/credentials.ts';
+import { passOn } from '../move/on-host.ts';
 import { outputOption, writeValue, type OutputFlags } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderColumns } from '../render/table.ts';
@@ -64,6 +66,13 @@ async function add(name: string, { readOnly, file }: { readonly readOnly?: true;
   }
   const { namespace = 'default' } = loadTemporalConfig();
   await keepOutOfGit(file);
+  const moved = findMoved(localHome());
+  if (moved !== undefined) {
+    if (file !== undefined) writePrivateFile(file, '');
+    const profile = await passOn(moved, ['user', 'add', name, ...(readOnly ? ['--read-only'] : [])]);
+    if (file === undefined) return void (profile && writeData(profile));
+    return profile === undefined ? rmSync(file) : writePrivateFile(file, profile);
+  }
   await changeUsers((home) => {
     if (listAdded(home).some((user) => user.name === name)) {
       throw new ConflictError({ what: `user ${name} exists already`, unchanged, next: [`slipway user remove ${name}`] });
@@ -82,6 +91,8 @@ async function add(name: string, { readOnly, file }: { readonly readOnly?: true;
 }
 
 async function list({ output }: OutputFlags): Promise<void> {
+  const moved = findMoved(localHome());
+  if (moved !== undefined) return void process.stdout.write((await passOn(moved, ['user', 'list', '--output', output])) ?? '');
   const items = listAdded(localHome());
   if (output !== 'table') return writeValue({ items }, output);
   if (items.length === 0) return writeStory('No user has been added.');
@@ -95,6 +106,8 @@ async function list({ output }: OutputFlags): Promise<void> {
 }
 
 async function remove(name: string): Promise<void> {
+  const moved = findMoved(localHome());
+  if (moved !== undefined) return void (await passOn(moved, ['user', 'remove', '--', name]));
   const [{ root }, actor] = [localHome(), currentActor()];
   // A second run reports whether the revocations of the first are complete.
   let removal = readRemovedUsers(root).findLast(({ user }) => user === name);

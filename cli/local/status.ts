@@ -3,6 +3,7 @@ import { messageOf, NoWorkerError } from '../../client/errors.ts';
 import { findFullDisk } from '../../client/local/full-disk.ts';
 import { shownStore, type LocalHome } from '../../client/local/home.ts';
 import { isRunning, readRecord, runningRecord, type LocalProcessName, type ProcessRecord } from '../../client/local/process-record.ts';
+import { findMoved } from '../../client/moved/move-record.ts';
 import { describeInstallation, listUnmanaged, fetchTemporalVersion } from '../../client/temporal/installation.ts';
 import { requireSameVersion } from '../../client/temporal/same-version.ts';
 import { openSession, type TemporalSession, closeSession } from '../../client/temporal/session.ts';
@@ -24,6 +25,8 @@ export type LocalStatus = {
   readonly healthy: boolean;
   readonly home: string;
   readonly store: string;
+  /** The host that has the installation since `slipway move`. `store` is then the older copy on this computer. */
+  readonly movedTo?: string;
   /** The program that starts Slipway again after a reboot or a crash. */
   readonly service: 'systemd' | 'launchd' | 'none';
   /** Whether the server of `slipway up` asks for credentials; undefined if none runs. */
@@ -36,6 +39,7 @@ export type LocalStatus = {
 /** Checks which of Slipway's components, such as Temporal and the worker, are running and answering. */
 export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
   const server = processFacts(home, 'temporal');
+  const movedTo = findMoved(home)?.host;
   const record = readRecord(home, 'temporal');
   const webUi = record?.webUi;
   const components: ComponentStatus[] = [];
@@ -65,8 +69,8 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
   }
   const simulator = readRecord(home, 'simulator');
   if (simulator !== undefined) components.push(simulatorStatus(home, simulator));
-  const service = isInstalled(home) ? serviceManager.name : 'none';
-  if (service !== 'none') components.push(serviceStatus(home));
+  const service = movedTo !== undefined ? 'systemd' : isInstalled(home) ? serviceManager.name : 'none';
+  if (service !== 'none' && movedTo === undefined) components.push(serviceStatus(home));
   const full = findFullDisk(home);
   if (full !== undefined) components.push({ name: 'disk', healthy: false, state: `no room is left at ${full.disk}`, address: full.folder });
   const store = runningRecord(home, 'worker')?.store ?? shownStore(home);
@@ -76,7 +80,7 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
     home: home.root,
     store,
     service,
-    ...defined({ closed, webUi: installation?.webUi }),
+    ...defined({ movedTo, closed, webUi: installation?.webUi }),
     components,
   };
 }

@@ -19,13 +19,16 @@ type StopOutcome = 'stopped' | 'killed' | 'not running';
 
 /** Stops the worker, the simulator and Temporal's server with its Web UI, in this order, and prints a line for each. */
 export async function stopProcesses(home: LocalHome): Promise<void> {
-  await withHomeLock(home, async () => {
-    tell('worker', await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS }));
-    const simulator = await stopRecorded({ home, name: 'simulator', graceMs: SIMULATOR_GRACE_MS });
-    if (simulator !== 'not running') tell('simulator', simulator);
-    await stopWebUi(home);
-    tell("Temporal's server", await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS }));
-  });
+  await withHomeLock(home, () => stopWhileLocked(home));
+}
+
+/** Like `stopProcesses`, for a caller that holds the home's lock. */
+export async function stopWhileLocked(home: LocalHome): Promise<void> {
+  tell('worker', await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS }));
+  const simulator = await stopRecorded({ home, name: 'simulator', graceMs: SIMULATOR_GRACE_MS });
+  if (simulator !== 'not running') tell('simulator', simulator);
+  await stopWebUi(home);
+  tell("Temporal's server", await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS }));
 }
 
 export const webUiProcesses = ['web-ui-gate', 'web-ui'] as const;

@@ -2,8 +2,11 @@
 const STOP_SECONDS = 90;
 const RESTART_SECONDS = 5;
 
-/** Returns a unit for the user's systemd. It has no variables, because they may be secret and `systemctl show` prints them. */
-export function renderUnit(command: readonly string[]): string {
+/**
+ * Returns a unit for the user's systemd, or with `home` for the system's. It has none of the worker's variables, because they may be secret
+ * and `systemctl show` prints them.
+ */
+export function renderUnit(command: readonly string[], home?: string): string {
   return `# Written by "slipway up --service". To remove it: slipway down --remove-service
 [Unit]
 Description=Slipway
@@ -12,7 +15,7 @@ StartLimitIntervalSec=0
 [Service]
 # systemd refuses quotes and backslashes in the path of a program, but not in its arguments.
 ExecStart=/bin/sh -c 'exec "$$@"' sh ${command.map(unitWord).join(' ')}
-SyslogIdentifier=slipway
+SyslogIdentifier=slipway${home === undefined ? '' : `\nEnvironment=HOME=${home}`}
 Restart=always
 RestartSec=${RESTART_SECONDS}
 # The main process restarts a killed worker, and stops the worker before Temporal.
@@ -21,7 +24,7 @@ KillMode=mixed
 TimeoutStopSec=${STOP_SECONDS}
 
 [Install]
-WantedBy=default.target
+WantedBy=${home === undefined ? 'default' : 'multi-user'}.target
 `;
 }
 

@@ -7,6 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { SetupError, type ErrorFacts } from '../../client/errors.ts';
 import type { LocalHome } from '../../client/local/home.ts';
 import { shellWord } from '../../client/shell-word.ts';
+import { hostedFolder, hostedService, hostedUnit } from '../../domain/move/move-scripts.ts';
 import { renderPlist, renderUnit } from './render-service.ts';
 
 /** The operating system's manager of a user's services. Its effects are idempotent, and throw SetupError. */
@@ -32,6 +33,8 @@ type ServiceManager = {
 const WAIT_MS = 120_000;
 const unchanged = 'nothing was installed, started or stopped';
 
+const isDisabled = 'is disabled, so it does not start at boot';
+
 const unitFolder = (): string => join(homedir(), '.config', 'systemd', 'user');
 const bootLink = (service: string): string => join(unitFolder(), 'default.target.wants', `${service}.service`);
 const runtimeFolder = (): string => `/run/user/${userInfo().uid}`;
@@ -46,7 +49,7 @@ const systemd: ServiceManager = {
   render: (_service, command) => renderUnit(command),
   inspect: (service) => `systemctl --user status ${service}`,
   findProblem(service) {
-    if (!existsSync(bootLink(service))) return 'is disabled, so it does not start at boot';
+    if (!existsSync(bootLink(service))) return isDisabled;
     return lingers() ? undefined : 'lingering is off, so it runs only while you are logged in';
   },
   isPresent: () => existsSync('/run/systemd/system'),
@@ -96,6 +99,24 @@ function systemctl(...args: readonly string[]): void {
   run(['env', `XDG_RUNTIME_DIR=${runtimeFolder()}`, 'systemctl', '--user', ...args], { what: `systemctl --user ${args.join(' ')} failed` });
 }
 
+/** The service of an installation that has moved to this host. It is the system's, because servers may run no systemd for their users. */
+const hosted: ServiceManager = {
+  ...systemd,
+  file: () => hostedUnit,
+  render: (_service, command) => renderUnit(command, hostedFolder),
+  inspect: (service) => `systemctl status ${service}`,
+  findProblem: (service) => (spawnSync('systemctl', ['is-enabled', service]).status === 0 ? undefined : isDisabled),
+  prepare: async () => undefined,
+  enable: (service) => run(['systemctl', 'enable', service]),
+  start: (service) => run(['systemctl', 'start', service]),
+  stop: async (service) => run(['systemctl', 'stop', service]),
+  remove(service) {
+    run(['systemctl', 'disable', service]);
+    rmSync(hostedUnit);
+    run(['systemctl', 'daemon-reload']);
+  },
+};
+
 const domain = (): string => `gui/${userInfo().uid}`;
 const isLoaded = (service: string): boolean => spawnSync('launchctl', ['print', `${domain()}/${service}`]).status === 0;
 
@@ -124,10 +145,14 @@ const launchd: ServiceManager = {
   remove: (service) => rmSync(launchd.file(service), { force: true }),
 };
 
-export const serviceManager = process.platform === 'darwin' ? launchd : systemd;
+/** True on the host to which `slipway move` has brought this program. */
+export const isHosted = process.env['HOME'] === hostedFolder;
+
+export const serviceManager = process.platform === 'darwin' ? launchd : isHosted ? hosted : systemd;
 
 /** Returns a name such as "slipway-1a2b3c4d". Each SLIPWAY_HOME has its own service. */
 export function serviceName({ root }: LocalHome): string {
+  if (isHosted) return hostedService;
   return `slipway-${hash('sha256', existsSync(root) ? realpathSync(root) : root).slice(0, 8)}`;
 }
 

@@ -5,6 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { prepareHome, type LocalHome } from '../../client/local/home.ts';
 import { processIdentity } from '../../config/process-identity.mjs';
 import { isRunning, readRecord, removeRecord, runningRecord, writeRecord, type ProcessRecord } from '../../client/local/process-record.ts';
+import { readJsonFields } from '../../client/local/read-files.ts';
+import { moveFile } from '../../client/moved/move-record.ts';
 import { slipwayVersion } from '../../client/version.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { knownVariables, type Variables } from '../local/saved-variables.ts';
@@ -96,7 +98,7 @@ function isWritten(write: () => void): boolean {
 
 function hasCrashed(home: LocalHome): boolean {
   const [worker, server] = [runningRecord(home, 'worker'), readRecord(home, 'temporal')];
-  if (worker === undefined) return true;
+  if (worker === undefined) return readJsonFields(moveFile(home))['phase'] !== 'moved';
   return (
     server?.address === worker.address &&
     (!isRunning(server) || (server.isClosed === true && webUiProcesses.some((name) => !runningRecord(home, name))))

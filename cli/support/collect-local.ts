@@ -2,8 +2,10 @@ import { messageOf } from '../../client/errors.ts';
 import { localHome } from '../../client/local/home.ts';
 import { readRecord } from '../../client/local/process-record.ts';
 import { readTail } from '../../client/local/read-files.ts';
+import { findMoved } from '../../client/moved/move-record.ts';
 import { slipwayVersion } from '../../client/version.ts';
 import { observeStatus } from '../local/status.ts';
+import { runThere } from '../move/on-host.ts';
 import type { Bundle } from './bundle.ts';
 
 const tailBytes = 400_000;
@@ -16,7 +18,14 @@ export async function collectLocal(bundle: Bundle): Promise<void> {
   bundle.add({ path: 'status.json', content: `${JSON.stringify(await observeStatus(home), undefined, 2)}\n` });
   for (const name of ['temporal', 'worker'] as const) {
     const log = readRecord(home, name)?.log;
-    if (log === undefined) bundle.miss(`logs/${name}.log`, 'this process was not started by slipway up on this host');
+    const moved = findMoved(home);
+    if (moved !== undefined) {
+      await runThere(moved, 'reading a log', `tail -c ${tailBytes} .slipway/logs/${name}.log`).then(
+        (content) =>
+          bundle.add({ path: `logs/${name}.log`, content: Buffer.byteLength(content) < tailBytes ? content : content.replace(/.*\n/, '') }),
+        (error: unknown) => bundle.miss(`logs/${name}.log`, messageOf(error)),
+      );
+    } else if (log === undefined) bundle.miss(`logs/${name}.log`, 'this process was not started by slipway up on this host');
     else addTail(bundle, `logs/${name}.log`, log);
   }
 }

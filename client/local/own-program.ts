@@ -7,6 +7,6 @@ const self = fileURLToPath(import.meta.url);
 export const productRoot = dirname(dirname(dirname(self)));
 
 /** Returns the path of one of Slipway's programs: TypeScript in a checkout, JavaScript in a package. */
-export function ownProgram(folder: 'workers' | 'simulator', name: 'main' | 'store-tool' = 'main'): string {
+export function ownProgram(folder: 'workers' | 'simulator', name: 'main' | 'store-tool' | 'move-tool' = 'main'): string {
   return join(productRoot, folder, `${name}${extname(self)}`);
 }

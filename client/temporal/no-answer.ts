@@ -75,12 +75,13 @@ export function needsCredentials({ address, origin }: TemporalTarget): TemporalU
   return new TemporalUnreachableError({
     what: `Temporal at ${address} asks for TLS, and this command has no credentials for it`,
     unchanged: 'clusters keep running; nothing was sent',
-    next: origin === 'local' ? ['slipway up   (issues new ones)'] : ofOthers,
+    next: origin === 'local' || origin === 'moved' ? ['slipway up   (issues new ones)'] : ofOthers,
   });
 }
 
 const decidedBy = {
   environment: ' (from TEMPORAL_ADDRESS or the profile)',
   local: ' (started by slipway up)',
+  moved: " (on Slipway's host, through SSH)",
   worker: ' (the server that the local worker uses)',
 } as const satisfies Record<TemporalTarget['origin'], string>;

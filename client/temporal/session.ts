@@ -1,5 +1,8 @@
 import type { Connection, WorkflowClient, WorkflowClientInterceptor } from '@temporalio/client';
 import { payloadConverter } from '../../api/encrypted-payloads.ts';
+import { localHome } from '../local/home.ts';
+import type { Tunnel } from '../moved/host-link.ts';
+import { findMoved } from '../moved/move-record.ts';
 import { silentReporter, type Reporter } from '../reporter.ts';
 import { tryConnection, untilAnswered, asksForTls } from './listening.ts';
 import { unreachable, needsCredentials } from './no-answer.ts';
@@ -22,14 +25,31 @@ export type TemporalSession = {
   /** Temporal client that rejects queries to closed workflows. */
   readonly openClient: WorkflowClient;
   readonly reporter: Reporter;
+  /** The way to an installation that has moved. */
+  readonly tunnel?: Tunnel;
   /** Closes the installation and reconnects this session. Returns false if it cannot. Only the CLI sets it. */
   readonly closeInstallation?: () => Promise<boolean>;
 };
 
+type SessionOptions = { readonly patienceMs?: number; readonly reporter?: Reporter };
+
 /** Connects to Temporal. `patienceMs`: how long to wait for a server on this host that accepts connections but does not answer. */
-export async function openSession(
+export async function openSession(target: TemporalTarget, options: SessionOptions = {}): Promise<TemporalSession> {
+  const moved = target.origin === 'moved' ? findMoved(localHome()) : undefined;
+  if (moved === undefined) return connect(target, options);
+  const tunnel = await (await import('../moved/host-link.ts')).openTunnel(moved, moved.ports.port);
+  const { address } = tunnel;
+  try {
+    return { ...(await connect({ ...target, address, connection: { ...target.connection, address } }, options)), target, tunnel };
+  } catch (error) {
+    tunnel.close();
+    throw error;
+  }
+}
+
+async function connect(
   target: TemporalTarget,
-  { patienceMs = BUSY_MAX_MS, reporter = silentReporter }: { readonly patienceMs?: number; readonly reporter?: Reporter } = {},
+  { patienceMs = BUSY_MAX_MS, reporter = silentReporter }: SessionOptions,
 ): Promise<TemporalSession> {
   const dataConverter = payloadConverter(loadPayloadKeys());
   // Probes a local Temporal server with a plain TCP connection, because gRPC would retry a refused connection until its timeout. Remote
@@ -76,6 +96,7 @@ export async function openSession(
 
 export async function closeSession(session: TemporalSession): Promise<void> {
   await session.connection.close();
+  session.tunnel?.close();
 }
 
 /** Runs a call with a deadline. Without one, the SDK would repeat a failing call for minutes. */

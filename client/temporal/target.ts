@@ -1,8 +1,9 @@
 import type { ClientConnectConfig } from '@temporalio/envconfig';
-import { loadTemporalConfig } from '../../config/temporal-config.mjs';
+import { loadTemporalConfig, readOwnerProfile } from '../../config/temporal-config.mjs';
 import { messageOf, SetupError, TemporalUnreachableError } from '../errors.ts';
 import { localHome } from '../local/home.ts';
 import { isRunning, readRecord } from '../local/process-record.ts';
+import { findMoved } from '../moved/move-record.ts';
 
 /** The Temporal server that this command uses, and how it was chosen. */
 export type TemporalTarget = {
@@ -12,8 +13,9 @@ export type TemporalTarget = {
    * - environment: TEMPORAL_ADDRESS or a profile in Temporal's TOML file names the Temporal server
    * - local: `slipway up` started the server
    * - worker: `slipway up` started only a worker, which uses this server
+   * - moved: `slipway move` has handed the installation to a host, on whose loopback `address` is
    */
-  readonly origin: 'environment' | 'local' | 'worker';
+  readonly origin: 'environment' | 'local' | 'worker' | 'moved';
   /** Known only for a local server. */
   readonly isClosed?: boolean;
   readonly connection: ClientConnectConfig['connectionOptions'];
@@ -33,6 +35,17 @@ export function resolveTarget(env: NodeJS.ProcessEnv = process.env): TemporalTar
     return { address: configured, namespace, origin: 'environment', connection: config.connectionOptions };
   }
   const home = localHome(env);
+  const moved = findMoved(home);
+  if (moved !== undefined) {
+    const address = `127.0.0.1:${moved.ports.port}`;
+    return {
+      address,
+      namespace,
+      origin: 'moved',
+      isClosed: true,
+      connection: { ...config.connectionOptions, ...readOwnerProfile(env), address },
+    };
+  }
   const server = readRecord(home, 'temporal');
   if (server !== undefined && isRunning(server)) {
     const { address } = server;

@@ -61,8 +61,18 @@ export const networkOfOne = (address: string): string => `${address}/${address.i
 /** Returns a pool's parameters with these addresses among the admitted networks. */
 export function admitting(parameters: KnownParameters, needed: readonly NeededAddress[]): KnownParameters {
   const more = [...new Set(needed.map(({ address }) => networkOfOne(address)))];
+  if (more.length === 0) return parameters;
   const widened = networkParameters.filter((key) => key in parameters).map((key) => [key, [...listOf(parameters[key]), ...more]]);
   return { ...parameters, ...Object.fromEntries(widened) };
+}
+
+/** Takes `admitting` back for one address. A list that has nothing else stays, because an empty one may admit everybody. */
+export function notAdmitting(parameters: KnownParameters, address: string): KnownParameters {
+  const narrowed = networkParameters.flatMap((key) => {
+    const rest = listOf(parameters[key]).filter((network) => network !== networkOfOne(address));
+    return rest.length > 0 && rest.length < listOf(parameters[key]).length ? [[key, rest]] : [];
+  });
+  return { ...parameters, ...Object.fromEntries(narrowed) };
 }
 
 /** True if a machine was made with a key pair that neither its pool nor its cluster's templates name any more. */

@@ -137,7 +137,7 @@ function withLockedKeys(user: string): string {
 exec 8<"$home/.ssh"; flock 8`;
 }
 
-function withKeysFile(user: string): string {
+export function withKeysFile(user: string): string {
   return `home=$(getent passwd ${quote(user)} | cut -d: -f6)
 keys=$home/.ssh/authorized_keys`;
 }

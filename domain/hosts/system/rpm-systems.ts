@@ -71,6 +71,7 @@ export const redHat: HostSystem = {
   isPresent: 'command -v dnf >/dev/null',
   packages: {
     ...packages,
+    libatomic1: 'libatomic',
     ip: 'iproute',
     ss: 'iproute',
     sysctl: 'procps-ng',

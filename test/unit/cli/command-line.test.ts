@@ -229,7 +229,7 @@ describe('the flags -v and -q, before and after the command', () => {
     async (args) => {
       const { code, stderr } = await slipway(args, nobody);
       expect(stderr).toMatch(/^Error: Temporal at 127\.0\.0\.1:1 does not answer\n/);
-      expect(stderr).toMatch(/ {4}TemporalUnreachableError: .*\n +at .*\n +at openSession/);
+      expect(stderr).toMatch(/ {4}TemporalUnreachableError: .*\n +at .*\n +at connect/);
       expect(stderr).toContain('    caused by: ');
       expect(code).toBe(20);
     },
