@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { findBuiltIn, type BuiltIn } from '../../api/built-in-provisioners.ts';
@@ -182,7 +182,9 @@ const versionsOf = ({ desired, machines }: ClusterRecord) =>
 
 /** Returns a command's program, and the files on this computer that its other words name. */
 function needsOf([program, ...words]: readonly string[], whose: string): readonly Need[] {
-  const paths = words.map((word) => word.replace(/^--?[\w-]+=/, '')).filter((word) => word.startsWith('/') && existsSync(word));
+  const paths = words
+    .map((word) => word.replace(/^--?[\w-]+=/, ''))
+    .filter((word) => word.startsWith('/') && existsSync(word) && statSync(word).isFile());
   return [...(program ? [program] : []), ...paths].map((name) => ({ name, whose }));
 }
 

@@ -150,7 +150,7 @@ test('a host that is sent wrong bytes gets Node.js from the laptop, and a move w
     host,
     `mkdir /etc/systemd/system/slipway.service.d; printf '[Service]\\nExecStartPre=/bin/false\\n' >/etc/systemd/system/slipway.service.d/fail.conf`,
   );
-  const { mirror } = await serveNode(pathOf('tmp'), gateway, { cheatsHosts: true });
+  const { mirror } = await serveNode(pathOf('tmp'), gateway, { cheatsFirst: true });
   const moving = installed().succeed(['move', host, '--yes'], { env: { SLIPWAY_MIRROR: mirror } });
   await expect(moving).rejects.toThrow(/as this computer has downloaded it[^]*the move is undone[^]*starting Slipway on host/);
   expect(phaseOf(installed())).toBeUndefined();

@@ -38,7 +38,7 @@ export function listMoveKeys({ home }: Installation): readonly string[] {
 }
 
 /** Serves this Node.js as its makers' release, and nothing else. Returns the mirror's URL, and the addresses that have fetched the archive. */
-export async function serveNode(folder: string, address: string, { cheatsHosts = false } = {}) {
+export async function serveNode(folder: string, address: string, { cheatsFirst = false } = {}) {
   const name = `node-${process.version}-linux-${process.arch}`;
   await mkdir(join(folder, name, 'bin'), { recursive: true });
   await copyFile(process.execPath, join(folder, name, 'bin', 'node'));
@@ -48,7 +48,7 @@ export async function serveNode(folder: string, address: string, { cheatsHosts =
     if (url === `${site}/SHASUMS256.txt`) return void answer.end(`${hash('sha256', archive)}  ${name}.tar.gz\n`);
     if (url !== `${site}/${name}.tar.gz`) return void answer.writeHead(404).end();
     fetchers.push(socket.remoteAddress);
-    answer.end(cheatsHosts && socket.remoteAddress !== address ? 'other bytes' : archive);
+    answer.end(cheatsFirst && fetchers.length === 1 ? 'other bytes' : archive);
   });
   const [port] = await findFreePorts(1);
   await once(server.listen(port, address), 'listening');
