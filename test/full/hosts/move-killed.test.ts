@@ -29,7 +29,6 @@ beforeAll(async () => {
   const watch = setInterval(() => void acting().then((all) => (isTwice ||= all.length > 1), String), 1000);
   return async () => {
     clearInterval(watch);
-    await installed().run(['down']);
     await lab[Symbol.asyncDispose]();
   };
 });
