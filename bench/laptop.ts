@@ -29,7 +29,7 @@ async function measure({ name, command, start, hasEverything }: Side) {
   await using laptop = await makeLaptop({ command, mirror: sites.url, lab, ...link });
   if (hasEverything) await lendParts(laptop.home, cacheDir(), ['software', 'temporal', 'temporal-server', 'ui-server']);
   // The last release cannot do without these. It takes this computer's Go, which is not in its time.
-  for (const program of start.includes('setup') ? ['go', 'apt-get', 'dpkg', 'dpkg-deb', 'mkdir', 'chown', 'id'] : []) {
+  for (const program of start.includes('setup') ? ['go', 'apt-get', 'dpkg', 'dpkg-deb', 'mkdir', 'chown', 'id', 'cat', 'rm'] : []) {
     await symlink((await runCommand('sh', ['-c', `command -v ${program}`])).output.trim(), join(laptop.home, 'bin', program));
   }
   const began = performance.now();

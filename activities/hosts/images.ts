@@ -13,11 +13,11 @@ import type { HostDeps } from './inventory.ts';
 import { answers, createRunOnHost, createSendToHost, findArchitecture, requireSuccess } from './run-on-host.ts';
 import type { HostSoftware } from './software.ts';
 import { createSoftwareSpreader } from './spread-software.ts';
+import { importArchive } from '../../domain/hosts/containerd-scripts.ts';
 
 const ctr = imagesCommand.join(' ');
 
-/** Imports a tar of images from standard input. --no-unpack leaves unpacking to the first Pod that needs an image. */
-const importImagesScript = `${ctr} import --no-unpack - >/dev/null`;
+const importImagesScript = importArchive('-');
 
 const listTimeoutMs = 30_000;
 

@@ -84,6 +84,15 @@ export const restoreContainerd = `if [ -e ${appliedConfig} ] || [ -e ${setAside(
 fi`;
 
 const ctr = 'ctr --namespace k8s.io';
+/**
+ * Imports the images of a tar, and leaves unpacking to the first Pod that needs one. Upstream's index lists architectures whose content a
+ * host lacks. Only a local import skips those, which ctr 1 makes by default; it also takes a third of the processor time.
+ */
+export const importArchive = (archive: string): string =>
+  `{
+  case $(ctr --version </dev/null) in *' 1.'* | *' v1.'*) mode= ;; *) mode=--local ;; esac
+  ${ctr} images import \${mode:+"$mode"} --no-unpack --platform "linux/$(uname -m)" ${archive} >/dev/null
+}`;
 /** Folder with the index of the images that Slipway has installed: their names and digests, without content. */
 const imageIndex = '"$usr/lib/slipway/images"';
 const imageNames = `$(grep -oE '"io.containerd.image.name": *"[^"]+' ${imageIndex}/index.json | sed 's/.*"//')`;
@@ -102,7 +111,7 @@ ${extendPath}
 present=$(${ctr} images list --quiet)
 for name in ${imageNames}; do
   echo "$present" | grep -qxF "$name" && continue
-  tar -C ${imageIndex} -cf - oci-layout index.json | ${ctr} images import --no-unpack - >/dev/null
+  tar -C ${imageIndex} -cf - oci-layout index.json | ${importArchive('-')}
   break
 done
 `,
@@ -133,10 +142,8 @@ WantedBy=timers.target
  * their content as a garbage collection root, and a timer restores their names.
  */
 export function importImages(archive: string): string {
-  // Without --local, ctr 2 imports through containerd's transfer service, which takes three times the CPU.
-  // Without --platform, it would miss the layers of related architectures that upstream's index lists, such as arm/v7.
   return `${findUsr}
-${runtimeFolder}/${ctr} images import --local --no-unpack --platform "linux/$(uname -m)" ${archive} >/dev/null
+(PATH=${runtimeFolder}:$PATH; ${importArchive(archive)})
 for digest in ${imageDigests}; do ${ctr} content label "$digest" containerd.io/gc.root= >/dev/null 2>&1 || true; done
 mkdir -p ${imageIndex}
 tar -C ${imageIndex} -xmf ${archive} oci-layout index.json

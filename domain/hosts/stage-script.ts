@@ -3,6 +3,7 @@ import { stagedFolder, stagedInstallPath, stagedKubeadmPath, nextKubeadmPath } f
 import { quote } from '../kubeadm/quote.ts';
 import { installScript, unpackScript } from './install-script.ts';
 import { hostFolder, softwarePath } from './machine-scripts.ts';
+import { importArchive } from './containerd-scripts.ts';
 
 /** Scripts that copy the next Kubernetes version's software to a host while the current version keeps running. */
 
@@ -33,8 +34,7 @@ printf '%s' '${id}' >${idPath}
 
 /** Imports the images in an archive of software. */
 export function importImagesOf(file: string): string {
-  return `tar --extract --file=${file} --to-stdout ${hostFolder.slice(1)}/images.tar |
-  ctr --namespace k8s.io images import --no-unpack - >/dev/null`;
+  return `tar --extract --file=${file} --to-stdout ${hostFolder.slice(1)}/images.tar | ${importArchive('-')}`;
 }
 
 /** Imports Slipway's kube-network-policies, also under upstream's name, which the cluster's other Nodes may run. */

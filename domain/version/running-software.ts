@@ -52,14 +52,14 @@ export function parseOrigins(stdout: string): Origins {
   return Object.fromEntries(origins.filter(([part]) => part !== 'kubernetes' || !origins.some(([other]) => other === 'kubelet')));
 }
 
-/** Says where most parts came from, and then names the others: "upstream; runc: upstream via the worker". */
+/** Names the usual origin, and then the parts that have another: "upstream; runc: upstream via the worker". */
 export function describeOrigins(origins: Origins): string {
   const groups = Map.groupBy(Object.entries(origins), ([, { source, via }]) => {
     const detours = via.filter((each) => each !== 'its site').join(' and ');
     return detours === '' ? source : `${source}${source === 'upstream' ? ' via' : ','} ${detours}`;
   });
   return [...groups]
-    .toSorted(([, a], [, b]) => b.length - a.length)
+    .toSorted(([one, a], [other, b]) => Number(other === 'upstream') - Number(one === 'upstream') || b.length - a.length)
     .map(([origin, parts], index) => (index === 0 ? origin : `${parts.map(([name]) => name).join(', ')}: ${origin}`))
     .join('; ');
 }

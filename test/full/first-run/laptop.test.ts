@@ -70,10 +70,10 @@ test('three hosts fetch what their sites give them, and the rest from each other
   await sh(recipe('host add').replace('192.168.1.200', `${lab.freeAddress(200)} --kubernetes-version ${releaseBefore}`));
   const software = await readSoftware(sh);
   note(`${software}${await laptop.countSent()} bytes sent`);
-  expect(software).toMatch(/kubeadm, kubectl, kubelet: upstream via host node/);
-  expect(software).toMatch(/kube-apiserver.*: upstream via host node/);
-  expect(software).toMatch(/containerd.*: upstream via host node/);
-  expect(software.match(/flannel[^;]*: upstream via the worker/g)).toHaveLength(1);
+  for (const part of ['kubelet', 'kube-apiserver', 'containerd']) {
+    expect.soft(software.match(new RegExp(`[ ,]${part}[,:][^;\\n]* upstream via host node`, 'g')), part).toHaveLength(1);
+  }
+  expect.soft(software.match(/flannel[^;\n]*: upstream via the worker/g)).toHaveLength(1);
   await sh('slipway backup create cluster/lab; slipway backup verify cluster/lab --restore');
 
   sites.faultFor = () => undefined;
@@ -83,13 +83,14 @@ test('three hosts fetch what their sites give them, and the rest from each other
   note(`${(await laptop.countSent()) - before} bytes sent for the upgrade`);
   const running = await sh(`${kubectl} get pods -A -o 'jsonpath={range ..containerStatuses[*]}{.image} {.imageID}{"\\n"}{end}'`);
   const asPublished = Object.entries(digests).map(([name, digest]) => `${name} ${name.replace(/:[^:]*$/, `@${digest}`)}`);
-  expect(
+  note(running);
+  expect.soft(
     running
       .trim()
       .split('\n')
       .filter((line) => !asPublished.includes(line)),
   ).toEqual([]);
-  expect(running).toContain(upstreamPoliciesImage);
+  expect.soft(running).toContain(upstreamPoliciesImage);
   expect(listCompiled(home)).toEqual([]);
 
   const [ctr, pause] = ['ctr --namespace k8s.io images', Object.keys(digests).find((name) => name.includes('pause'))];
