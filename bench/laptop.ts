@@ -4,7 +4,7 @@
  *
  *   npm run bench:laptop -- --checkout ../last-release
  */
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cacheDir } from '../config/tool-paths.mjs';
@@ -13,7 +13,6 @@ import { allProjects, installUnpinned, publishOwnBuilds } from '../test/full/fir
 import { startHomeLab } from '../test/full/hosts/home-lab.ts';
 import { startSites } from '../test/integration/setup/support/sites.ts';
 import { describeRun, print, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
-import { runCommand } from './run-command.ts';
 
 const flags = readFlags({ checkout: '', rate: '40mbit' });
 const folder = await mkdtemp(join(tmpdir(), 'slipway-bench-'));
@@ -28,13 +27,11 @@ async function measure({ name, command, start, hasEverything }: Side) {
   const link = hasEverything ? { env: { SLIPWAY_SOFTWARE: 'file' } } : { rate: flags.rate };
   await using laptop = await makeLaptop({ command, mirror: sites.url, lab, ...link });
   if (hasEverything) await lendParts(laptop.home, cacheDir(), ['software', 'temporal', 'temporal-server', 'ui-server']);
-  // The last release cannot do without these. It takes this computer's Go, which is not in its time.
-  for (const program of start.includes('setup') ? ['go', 'apt-get', 'dpkg', 'dpkg-deb', 'mkdir', 'chown', 'id', 'cat', 'rm'] : []) {
-    await symlink((await runCommand('sh', ['-c', `command -v ${program}`])).output.trim(), join(laptop.home, 'bin', program));
-  }
+  // The last release needs apt and a compiler. It takes this computer's Go, whose download is not in its time.
+  const tools = start.includes('setup') ? `PATH=$PATH:${process.env['PATH']}; ` : '';
   const began = performance.now();
   const lap = async (script: string) => ({ output: await laptop.sh(script), at: (performance.now() - began) / 1000 });
-  const started = await lap(start);
+  const started = await lap(tools + start);
   const generate = `generate cluster lab --infrastructure ssh --control-plane-machine-count 3 --virtual-address ${lab.freeAddress(200)}`;
   const added = await lap(`slipway host add node1 node2 node3; slipway ${generate} > lab.yaml`);
   const { at: seconds } = await lap('slipway apply -f lab.yaml --yes');

@@ -4,11 +4,11 @@ import type Docker from 'dockerode';
 import { listClaimedHosts } from '../activities/docker/claims.ts';
 import { createEngineImages, type EngineImages } from '../activities/hosts/engine-images.ts';
 import { createInventory, type Inventory } from '../activities/hosts/inventory.ts';
+import { createInventoryRunner } from '../activities/hosts/inventory-runner.ts';
 import { createHostSoftware, type HostSoftware } from '../activities/hosts/software.ts';
 import { createSoftwareFiles } from '../activities/hosts/software-files.ts';
 import type { CommandRunner } from '../activities/seams/command-runner.ts';
 import type { Store } from '../activities/seams/store.ts';
-import { createSshCommandRunner } from '../activities/ssh/command-runner.ts';
 import { createClusterRecords } from '../activities/store/cluster-records.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
 import { readVariable } from '../api/environment.mjs';
@@ -27,13 +27,7 @@ export function createHostAccess(deps: {
 }): HostAccess {
   const { store, box, docker, onPoolSaved } = deps;
   const inventory = createInventory({ store, box, onPoolSaved });
-  const runner = createSshCommandRunner({
-    keys: {
-      clientKey: (_inventory, host) => inventory.loadKey(host),
-      hostKey: async (_inventory, host) => (await inventory.find(host)).host.hostKey,
-      findJump: async ({ machineUid: host }) => inventory.findJump((await inventory.find(host)).host),
-    },
-  });
+  const runner = createInventoryRunner(inventory);
   const files = createSoftwareFiles({
     folder: softwareDir(),
     findFiles: findSoftwareFiles,

@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { architectures, type Software } from '../../api/versions.mjs';
 import { VersionNotAvailableError } from '../docker/errors.ts';
-import type { Delivered } from './software.ts';
+import type { Delivered } from './spread-software.ts';
 
 /** Provides the software files for hosts, which set-up writes. */
 export type SoftwareFiles = {

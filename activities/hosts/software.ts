@@ -2,8 +2,6 @@ import { hash } from 'node:crypto';
 import { listUpstream, policiesRelease } from '../../api/upstream.mjs';
 import { architectures, type Software, supportedMinors } from '../../api/versions.mjs';
 import { DownloadError } from '../../config/download.mjs';
-import type { assemble } from '../../domain/hosts/assemble-script.ts';
-import type { SharedFile } from '../../domain/hosts/share-scripts.ts';
 import { decideSource, type PinnedSoftware, pinsOf, type SoftwareChoice } from '../../domain/hosts/software-source.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { hasJoined } from '../../domain/state/machine.ts';
@@ -12,18 +10,8 @@ import type { Store } from '../seams/store.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import { encodeDocument, readDocument } from '../store/documents.ts';
 import type { SoftwareFiles } from './software-files.ts';
+import type { Delivered } from './spread-software.ts';
 import { createUpstreamSoftware, resolveSoftware, type UpstreamSources } from './upstream-software.ts';
-
-/** `open` gets the file onto the worker, and returns a function that reads it. */
-export type DeliveredFile = SharedFile & { readonly open: () => Promise<() => AsyncIterable<Uint8Array>> };
-
-/** What a host needs for a release: a software file, or upstream's files with the `assembly` that makes the same archive of them. */
-export type Delivered = {
-  /** Changes whenever the content does. */
-  readonly id: string;
-  readonly files: readonly DeliveredFile[];
-  readonly assembly?: ReturnType<typeof assemble>;
-};
 
 type Wanted = Software & {
   readonly cluster: Pick<ClusterIdentity, 'uid'>;

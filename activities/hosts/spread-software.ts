@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { pack } from 'tar-stream';
-import { assembledPath, type SmallFile } from '../../domain/hosts/assemble-script.ts';
+import { type assemble, assembledPath, type SmallFile } from '../../domain/hosts/assemble-script.ts';
 import { architectureOf, type Host } from '../../domain/hosts/host.ts';
 import {
   checkKeptScript,
@@ -11,6 +11,7 @@ import {
   keptPath,
   listKeptScript,
   receiveFileScript,
+  type SharedFile,
   shareFilesScript,
   shareSeconds,
 } from '../../domain/hosts/share-scripts.ts';
@@ -21,7 +22,6 @@ import { lastLines } from '../ssh/last-lines.ts';
 import { hostTarget } from './host-target.ts';
 import type { HostDeps } from './inventory.ts';
 import { answerTimeoutMs, createRunOnHost, createSendToHost } from './run-on-host.ts';
-import type { Delivered, DeliveredFile } from './software.ts';
 
 /** Number of a cluster's hosts that are asked which files they have. */
 const askedAtMost = 5;
@@ -29,6 +29,17 @@ const downloadsAtOnce = 4;
 const transferMs = shareSeconds * 1000;
 /** `ctr images import` starts over on each retry, so one attempt must be long enough for a slow host. */
 export const importTimeoutMs = 30 * 60_000;
+
+/** `open` gets the file onto the worker, and returns a function that reads it. */
+export type DeliveredFile = SharedFile & { readonly open: () => Promise<() => AsyncIterable<Uint8Array>> };
+
+/** What a host needs for a release: a software file, or upstream's files with the `assembly` that makes the same archive of them. */
+export type Delivered = {
+  /** Changes whenever the content does. */
+  readonly id: string;
+  readonly files: readonly DeliveredFile[];
+  readonly assembly?: ReturnType<typeof assemble>;
+};
 
 type Files = readonly DeliveredFile[];
 

@@ -32,8 +32,8 @@ import { createRunOnHost, createSendToHost, findArchitecture } from './run-on-ho
 import { readKubeadmPki, readKubeadmSecretsKeys } from './read-kubeadm-pki.ts';
 import { releaseOf } from '../../api/versions.mjs';
 import { addProgramsScript } from '../../domain/hosts/install-script.ts';
-import type { Delivered, DeliveredFile, HostSoftware } from './software.ts';
-import { createSoftwareSpreader } from './spread-software.ts';
+import type { HostSoftware } from './software.ts';
+import { createSoftwareSpreader, type Delivered, type DeliveredFile } from './spread-software.ts';
 
 const changeTimeoutMs = 30_000;
 /** Number of a kubeadm cluster's hosts that are prepared for its take-over in parallel. Each receives about 70 MB. */

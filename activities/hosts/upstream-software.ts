@@ -8,7 +8,7 @@ import { downloadFile, locate, resolveFile, resolveImage } from '../../config/up
 import { assemble, type SmallFile } from '../../domain/hosts/assemble-script.ts';
 import type { PinnedSoftware } from '../../domain/hosts/software-source.ts';
 import { VersionNotAvailableError } from '../docker/errors.ts';
-import type { Delivered, DeliveredFile } from './software.ts';
+import type { Delivered, DeliveredFile } from './spread-software.ts';
 
 export type UpstreamSources = {
   /** Folder for what the worker downloads for hosts that reach no site. */

@@ -93,7 +93,7 @@ function tellNext({ hasOwnServer, installation }: RunningInstallation): void {
   writeStory(
     `\n${describeEntrances(localHome(), hasOwnServer, installation?.webUi) ?? 'Web UI:   use the Web UI of your own Temporal server'}`,
   );
-  const first = installation?.kubernetesVersions.length === 0 ? 'slipway setup' : 'slipway create cluster NAME';
+  const first = installation?.kubernetesVersions.length === 0 ? 'slipway host add HOST' : 'slipway create cluster NAME';
   writeStory(renderNext([...(installation === undefined ? [] : [first]), 'slipway status']));
 }
 

@@ -63,9 +63,9 @@ export function mergeVariables(saved: Variables, shell: NodeJS.ProcessEnv): Vari
 export function lastingVariables(all: Variables): Variables {
   const hasBucket = all['SLIPWAY_BACKUPS']?.startsWith('s3:') === true;
   const hasServer = 'TEMPORAL_ADDRESS' in all || 'TEMPORAL_PROFILE' in all;
-  const callsOut = hasBucket || hasServer || 'SLIPWAY_WEBHOOK_URL' in all;
+  const callsOut = hasBucket || hasServer || 'SLIPWAY_WEBHOOK_URL' in all || 'SLIPWAY_MIRROR' in all;
   const needed = [
-    /^(OS|LIBVIRT|ALIBABA_CLOUD)_/,
+    /^(OS|LIBVIRT|ALIBABA_CLOUD)_|^SLIPWAY_MIRROR$/,
     ...(hasBucket ? [/^AWS_/] : []),
     ...(hasServer ? [/^TEMPORAL_/] : []),
     ...(all['SLIPWAY_STORE']?.startsWith('postgres') === true ? [/^PG/] : []),

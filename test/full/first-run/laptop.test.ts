@@ -84,12 +84,14 @@ test('three hosts fetch what their sites give them, and the rest from each other
   const running = await sh(`${kubectl} get pods -A -o 'jsonpath={range ..containerStatuses[*]}{.image} {.imageID}{"\\n"}{end}'`);
   const asPublished = Object.entries(digests).map(([name, digest]) => `${name} ${name.replace(/:[^:]*$/, `@${digest}`)}`);
   note(running);
-  expect.soft(
-    running
-      .trim()
-      .split('\n')
-      .filter((line) => !asPublished.includes(line)),
-  ).toEqual([]);
+  expect
+    .soft(
+      running
+        .trim()
+        .split('\n')
+        .filter((line) => !asPublished.includes(line)),
+    )
+    .toEqual([]);
   expect.soft(running).toContain(upstreamPoliciesImage);
   expect(listCompiled(home)).toEqual([]);
 

@@ -2,10 +2,11 @@ import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { EngineImages } from '../../../../activities/hosts/engine-images.ts';
-import type { Delivered, HostSoftware } from '../../../../activities/hosts/software.ts';
+import type { HostSoftware } from '../../../../activities/hosts/software.ts';
 import type { CommandRunner, SshTarget } from '../../../../activities/seams/command-runner.ts';
 import { hostFolder } from '../../../../domain/hosts/machine-scripts.ts';
 import { filesFolder } from '../../../../domain/hosts/share-scripts.ts';
+import type { Delivered } from '../../../../activities/hosts/spread-software.ts';
 
 const unused = (): Promise<never> => Promise.reject(new Error('not used here'));
 
