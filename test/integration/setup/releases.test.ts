@@ -3,12 +3,15 @@ import { execFileSync } from 'node:child_process';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { exitCodes } from '../../../setup/problems.mjs';
 import { findChecksum } from '../../../config/upstream.mjs';
-import { downloadRelease, whyFailed } from '../../../setup/releases.mjs';
+import { downloadRelease, whyFailed, whyUnavailable } from '../../../setup/releases.mjs';
 import { listen } from '../../listen.ts';
 import { scratchOfTest } from '../../scratch.ts';
+import { flannelRelease } from '../../../api/upstream.mjs';
+import { publishImage } from './support/release-sites.ts';
+import { startSites } from './support/sites.ts';
 
 const digest = (content: Buffer | string) => createHash('sha256').update(content).digest('hex');
 const quiet = () => undefined;
@@ -77,6 +80,22 @@ describe('downloads of official releases', () => {
     await expect(downloadKubectl()).rejects.toMatchObject({ name: 'DownloadError', message: expect.stringContaining(`${site}/kubectl`) });
     expect(await readdir(folder)).toEqual([]);
   });
+});
+
+test("a program comes out of the image's top layer that has it", async () => {
+  const folder = scratchOfTest();
+  using sites = await startSites(join(folder, 'sites'));
+  vi.stubEnv('SLIPWAY_MIRROR', sites.url);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const layerWith = (path: string, content: string): Buffer =>
+    execFileSync('sh', ['-c', `mkdir -p opt/bin; echo ${content} >${path}; tar -cz ${path}`], { cwd: folder });
+  const layers = [layerWith('opt/bin/flanneld', 'old'), layerWith('./opt/bin/flanneld', 'new'), layerWith('opt/other', 'other')];
+  const image = { ...flannelRelease, name: flannelRelease.name.replace(/:.*/, ':v0.0.1') };
+  await publishImage(join(folder, 'sites'), image.name, { architecture: 'arm64', config: '{}', layers });
+  const [file, into] = [{ image, programs: { flanneld: 'opt/bin/flanneld' } }, join(folder, 'out')];
+  await downloadRelease({ file, platform: 'linux-arm64', into, detail: quiet });
+  expect(await readFile(join(into, 'flanneld'), 'utf8')).toBe('new\n');
+  expect(await whyUnavailable(file, 'linux-amd64')).toContain('no image for amd64');
 });
 
 describe('checksum files', () => {
