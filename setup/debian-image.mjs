@@ -47,7 +47,7 @@ async function installInto({ reference, content, packages, log, detail, base }) 
     proxy.firstLine,
     'set -eu',
     'apt-get --error-on=any update',
-    `DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ${packages.join(' ')}`,
+    `DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends --option Dpkg::Options::=--force-unsafe-io ${packages.join(' ')}`,
     'rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin',
     `cd / && ${removeManuals}`,
   ].join('\n');

@@ -57,10 +57,16 @@ export async function planSteps(found, kubernetesVersion) {
   if (!found.shellcheck) requireShellcheckInstallable(postgresqlFacts());
   if (!found.browser) requireInstallable(browserFacts());
   if (found.missingSoftware !== undefined && found.missingSoftware.runtime === undefined) await findApt();
-  // The plan depends on what can be downloaded, and downloads need a package.
+  // The plan depends on what can be downloaded, and downloads need a package. Debian's image needs none, so it is made meanwhile.
   if (!found.packages) {
-    checkDisks(await measureDisks(estimateBytes(npm), { go: (await findGo()).caches, engine: undefined }));
-    return { steps: npm, estimate: [], looksAgain: true };
+    const first = [...npm, ...planImages({ found, release }).filter(({ name }) => name === 'base')];
+    checkDisks(
+      await measureDisks(estimateBytes(first), {
+        go: (await findGo()).caches,
+        engine: engine?.state === 'ready' ? engine.root : undefined,
+      }),
+    );
+    return { steps: first, estimate: [], looksAgain: true };
   }
   // On Linux, the host's etcd is also that of Machines.
   const missing = [...new Map([...found.missingMachineParts, ...found.missingTools].map((part) => [stepName(part), part])).values()];

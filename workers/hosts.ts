@@ -47,8 +47,8 @@ export function createHostAccess(deps: {
   return { inventory, runner, software: { ...software, ...createEngineImages({ docker, folder: join(cacheDir(), 'hosts') }) } };
 }
 
-/** Returns whether the installation has hosts or pools, and no cluster in Docker. */
+/** Returns whether the installation has no cluster in Docker, and either has hosts or pools, or has not been given an engine. */
 export async function usesOnlyHosts(inventory: Inventory, store: Store): Promise<boolean> {
   const [hosts, pools, withDocker] = await Promise.all([inventory.list(), inventory.pools.list(), listClaimedHosts(store)]);
-  return hosts.length + pools.length > 0 && withDocker.length === 0;
+  return (hosts.length + pools.length > 0 || !process.env['DOCKER_HOST']) && withDocker.length === 0;
 }

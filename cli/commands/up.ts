@@ -216,6 +216,8 @@ function tellDocker(installation: InstallationDescription): void {
     writeStory(
       `  Docker ${dockerVersion}${dockerEndpoint === undefined ? '' : ` at ${dockerEndpoint}`}, ${versions === '' ? 'no machine images yet: slipway setup' : `machine images for ${versions}`}`,
     );
+  } else if (installation.needsNoDocker === true) {
+    writeStory('  no Docker engine answers; only clusters in Docker need one');
   } else {
     writeWarning(
       `${dockerProblem ?? 'Docker does not answer'}\n  Without Docker, clusters can be created only on hosts, in clouds, or simulated (backend.inMemory).`,

@@ -31,6 +31,7 @@ let [command, digests] = ['', {} as Record<string, string>];
 
 beforeAll(async () => {
   [command, digests] = await Promise.all([installUnpinned(folder), publishOwnBuilds(files, clusterProjects)]);
+  await publishOwnBuilds(files, ['kubernetes', 'etcd', 'images'], releaseBefore);
 });
 afterAll(async () => {
   await rm(folder, { recursive: true });
@@ -46,6 +47,20 @@ const kubectl = `${toolPath('kubectl')} --kubeconfig kubeconfig`;
 /** Repeats the command while a Machine is too busy to answer it. */
 const readSoftware = (sh: (script: string) => Promise<string>): Promise<string> =>
   until('the software of all Machines', () => sh('slipway get software').then((said) => (said.includes('is unknown') ? undefined : said)));
+
+async function expectUpstreamImages(sh: (script: string) => Promise<string>): Promise<void> {
+  const running = await sh(`${kubectl} get pods -A -o 'jsonpath={range ..containerStatuses[*]}{.image} {.imageID}{"\\n"}{end}'`);
+  const asPublished = Object.entries(digests).map(([name, digest]) => `${name} ${name.replace(/:[^:]*$/, `@${digest}`)}`);
+  expect
+    .soft(
+      running
+        .trim()
+        .split('\n')
+        .filter((line) => !asPublished.includes(line)),
+    )
+    .toEqual([]);
+  expect.soft(running).toContain(upstreamPoliciesImage);
+}
 
 const listCompiled = (home: string): readonly string[] =>
   globSync(join(home, '.cache/slipway/*/*/*/source')).filter((path) => readFileSync(path, 'utf8') === 'build\n');
@@ -64,7 +79,6 @@ test('three hosts fetch what their sites give them, and the rest from each other
   ];
   sites.faultFor = ({ site, from, isHost }) =>
     isHost && site === 'ghcr.io' ? 'refuses' : faults[lab.hosts.findIndex(({ address }) => address === from)]?.[site];
-  await publishOwnBuilds(files, ['kubernetes', 'etcd', 'images'], releaseBefore);
 
   note(await sh('slipway up'));
   await sh(recipe('host add').replace('192.168.1.200', `${lab.freeAddress(200)} --kubernetes-version ${releaseBefore}`));
@@ -81,23 +95,34 @@ test('three hosts fetch what their sites give them, and the rest from each other
   await writeFile(manifest, (await readFile(manifest, 'utf8')).replaceAll(releaseBefore, newestRelease));
   note(await sh('slipway apply -f lab.yaml --yes; slipway get software; slipway get kubeconfig lab -f kubeconfig'));
   note(`${(await laptop.countSent()) - before} bytes sent for the upgrade`);
-  const running = await sh(`${kubectl} get pods -A -o 'jsonpath={range ..containerStatuses[*]}{.image} {.imageID}{"\\n"}{end}'`);
-  const asPublished = Object.entries(digests).map(([name, digest]) => `${name} ${name.replace(/:[^:]*$/, `@${digest}`)}`);
-  note(running);
-  expect
-    .soft(
-      running
-        .trim()
-        .split('\n')
-        .filter((line) => !asPublished.includes(line)),
-    )
-    .toEqual([]);
-  expect.soft(running).toContain(upstreamPoliciesImage);
+  await expectUpstreamImages(sh);
   expect(listCompiled(home)).toEqual([]);
 
   const [ctr, pause] = ['ctr --namespace k8s.io images', Object.keys(digests).find((name) => name.includes('pause'))];
   const restore = `${ctr} rm --sync ${pause}; /usr/lib/slipway/restore-images; ${ctr} export /dev/null ${pause}; ${ctr} ls -q`;
   expect(await readInside(one, `set -e; ${restore}`)).toContain(pause);
+});
+
+test('a cluster of 0.4.0 keeps its software file for new Machines, until an upgrade replaces them', slowly, async () => {
+  await using lab = await startHomeLab(folder, { count: 3, label: 'former' });
+  using sites = await startSites(files, lab.freeAddress(1));
+  await using laptop = await makeLaptop({ command, mirror: sites.url, lab });
+  const { sh, home } = laptop;
+  await Promise.all(lab.hosts.map(({ name }) => pretendQueue(name)));
+  await lendParts(home, cacheDir(), ['software']);
+  const generate = (version: string, workers: number): string =>
+    `slipway generate cluster lab -i ssh --virtual-address ${lab.freeAddress(200)} --kubernetes-version ${version} --control-plane-machine-count 1 --worker-machine-count ${workers} | slipway apply -f - --yes`;
+  await sh(`SLIPWAY_SOFTWARE=file slipway up; slipway host add node1 node2 node3; ${generate(releaseBefore, 0)}; slipway down`);
+  // 0.4.0 has stored no source.
+  await rm(join(home, '.slipway/store/data/software'), { recursive: true });
+
+  await sh(`SLIPWAY_SOFTWARE= slipway up; ${generate(releaseBefore, 1)}`);
+  expect((await readSoftware(sh)).match(/ {3}software file/g)).toHaveLength(2);
+  expect(sites.asked.filter(({ isHost }) => isHost)).toEqual([]);
+
+  note(await sh(`${generate(newestRelease, 1)}; slipway get kubeconfig lab -f kubeconfig`));
+  expect((await readSoftware(sh)).match(/ {3}upstream/g)).toHaveLength(2);
+  await expectUpstreamImages(sh);
 });
 
 test("a cloud's servers fetch their software, and get Slipway's build only where their kernel needs it", slowly, async () => {
