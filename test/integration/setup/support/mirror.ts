@@ -39,6 +39,8 @@ export async function startMirror(folder: string, { passOthers = false } = {}) {
       response.writeHead(200, { 'content-length': size }).write('x', () => response.destroy());
     } else pipeline(createReadStream(file), response.writeHead(200, { 'content-length': size }), ignore);
   });
+  // A busy client may still be reading when the last byte has been written.
+  site.keepAliveTimeout = 0;
   const sitePort = await listen(site);
 
   const judge = ({ headers }: http.IncomingMessage, host: string): number => {
