@@ -48,18 +48,15 @@ const kubectl = `${toolPath('kubectl')} --kubeconfig kubeconfig`;
 const readSoftware = (sh: (script: string) => Promise<string>): Promise<string> =>
   until('the software of all Machines', () => sh('slipway get software').then((said) => (said.includes('is unknown') ? undefined : said)));
 
+/** Waits until each container runs a published image by its digest. The Pods of a removed Node stay for a minute. */
 async function expectUpstreamImages(sh: (script: string) => Promise<string>): Promise<void> {
-  const running = await sh(`${kubectl} get pods -A -o 'jsonpath={range ..containerStatuses[*]}{.image} {.imageID}{"\\n"}{end}'`);
-  const asPublished = Object.entries(digests).map(([name, digest]) => `${name} ${name.replace(/:[^:]*$/, `@${digest}`)}`);
-  expect
-    .soft(
-      running
-        .trim()
-        .split('\n')
-        .filter((line) => !asPublished.includes(line)),
-    )
+  const list = async (): Promise<readonly string[]> =>
+    (await sh(`${kubectl} get pods -A -o 'jsonpath={range ..containerStatuses[*]}{.image} {.imageID}{"\\n"}{end}'`)).trim().split('\n');
+  const published = Object.entries(digests).map(([name, digest]) => `${name} ${name.replace(/:[^:]*$/, `@${digest}`)}`);
+  await expect
+    .poll(async () => (await list()).filter((line) => !published.includes(line)), { timeout: 120_000, interval: 2000 })
     .toEqual([]);
-  expect.soft(running).toContain(upstreamPoliciesImage);
+  expect((await list()).join()).toContain(upstreamPoliciesImage);
 }
 
 const listCompiled = (home: string): readonly string[] =>
