@@ -34,7 +34,11 @@ async function measure({ name, command, start, hasEverything }: Side) {
   const started = await lap(tools + start);
   const generate = `generate cluster lab --infrastructure ssh --control-plane-machine-count 3 --virtual-address ${lab.freeAddress(200)}`;
   const added = await lap(`slipway host add node1 node2 node3; slipway ${generate} > lab.yaml`);
-  const { at: seconds } = await lap('slipway apply -f lab.yaml --yes');
+  // A control plane's step ends when its Node is Ready. The command goes on to the first backup.
+  let seconds = 0;
+  await laptop.sh('slipway apply -f lab.yaml --yes', (line) => {
+    if (/ (init|join): done/.test(line)) seconds = (performance.now() - began) / 1000;
+  });
   const [, minutes = 0, rest = 0] = /set-up: done in (?:(\d+)m)?([\d.]+)s/.exec(started.output) ?? [];
   const result = {
     name,

@@ -16,6 +16,7 @@ import { installRuntimeScript } from '../../domain/hosts/runtime-scripts.ts';
 import { importStagedScript, lookForStagedScript, replacePoliciesScript, stageScript } from '../../domain/hosts/stage-script.ts';
 import { installTools } from '../../domain/hosts/system/linux.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { untilAllEnded } from '../runtime/until-all-ended.ts';
 import type { Machines } from '../seams/machines.ts';
 import { stageRuntime, switchRuntime } from './change-runtime.ts';
 import { NotInstalledBySlipwayError } from './errors.ts';
@@ -27,6 +28,9 @@ import { createSoftwareSpreader, importTimeoutMs } from './spread-software.ts';
 
 const lookTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
+
+/** What fetching and unpacking need. All other packages are installed meanwhile. */
+const fetchTools = ['curl', 'gzip', 'tar'];
 
 type Request = { readonly cluster: ClusterIdentity; readonly onProgress: (doing: string) => void };
 
@@ -61,6 +65,13 @@ export function createHostInstaller(
     };
   };
 
+  const installPackages = async (host: Host, names: readonly string[], onProgress: Request['onProgress'], signal: AbortSignal) => {
+    if (names.length === 0) return;
+    onProgress(`packages ${names.join(', ')}`);
+    const what = `installing ${names.join(', ')}${host.packageRepository === undefined ? '' : ` from ${host.packageRepository.uri}`}`;
+    await runOn(host, what, installTools(names, host.packageRepository), { signal, timeoutMs: installTimeoutMs });
+  };
+
   const stageOn = async (host: Host, request: Request & { readonly runtime: Runtime }, signal: AbortSignal): Promise<boolean> =>
     stageRuntime({ ...deps, deliver }, { host, signal }, { ...request, architecture: await findArchitecture(runner, host, signal) });
 
@@ -72,18 +83,15 @@ export function createHostInstaller(
       const look = [lookForSoftwareScript, ...(needsNft ? [lookForNftScript] : []), ...(holdsEndpoint ? [lookForKeepalivedScript] : [])];
       const { found, id, delivery, replacePolicies } = await open(host, request, look, signal);
       const missing = [...new Set(found.split('\n').flatMap((line) => /^missing=(.+)$/.exec(line)?.[1] ?? []))];
-      if (missing.length > 0) {
-        onProgress(`packages ${missing.join(', ')}`);
-        const from = host.packageRepository === undefined ? '' : ` from ${host.packageRepository.uri}`;
-        await runOn(host, `installing ${missing.join(', ')}${from}`, installTools(missing, host.packageRepository), {
-          signal,
-          timeoutMs: installTimeoutMs,
-        });
-      }
-      if (missing.length > 0 || !found.includes(`software=${id}\n`)) {
+      const [what, isInstalled] = [`installing Kubernetes ${version}`, missing.length === 0 && found.includes(`software=${id}\n`)];
+      const packages = installPackages(host, missing, onProgress, signal);
+      const unpack = async (): Promise<void> => {
+        if (missing.some((tool) => fetchTools.includes(tool))) await packages;
         onProgress(`Kubernetes ${version} and its images`);
-        const what = `installing Kubernetes ${version}`;
         if (!found.includes(`unpacked=${id}\n`)) await deliver({ ...delivery, what }, (archive) => unpackScript({ id, archive }));
+      };
+      if (!isInstalled) {
+        await untilAllEnded([packages, unpack()]);
         await runOn(host, what, installScript(), { signal, timeoutMs: importTimeoutMs });
       }
       if (runtime !== undefined && (await stageOn(host, { cluster, runtime, onProgress }, signal))) {

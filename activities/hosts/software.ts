@@ -41,8 +41,8 @@ export function createHostSoftware(deps: Deps): HostSoftware {
   const { files, store, records, isFileOnly } = deps;
   const describe = createUpstreamSoftware(deps);
   const choosing = new Map<string, Promise<SoftwareChoice>>();
-  /** The versions that upstream has been seen to offer. */
-  const offered = new Set<string>();
+  /** What upstream has answered to `check`, by version and architecture. A new cluster's hosts need not wait for the same answers. */
+  const offered = new Map<string, Map<string, PinnedSoftware>>();
   const read = async (key: string): Promise<SoftwareChoice> => (await readDocument(store, 'software', key)) ?? {};
 
   /** Returns the choice under `key`, and makes it if there is none. */
@@ -62,7 +62,8 @@ export function createHostSoftware(deps: Deps): HostSoftware {
         if (action === 'upstream' || !(error instanceof DownloadError)) throw error;
         return undefined;
       });
-    const pinned = action === 'file' ? undefined : await resolve();
+    const known = all.length === 0 && !files.has(version) ? offered.get(version)?.get(software.architecture) : undefined;
+    const pinned = action === 'file' ? undefined : (known ?? (await resolve()));
     // A file that cannot be written must not become the cluster's choice.
     if (pinned === undefined) await files.open(software, onProgress);
     const choice = pinned === undefined ? {} : { pinned };
@@ -75,12 +76,14 @@ export function createHostSoftware(deps: Deps): HostSoftware {
       const isKnown = supportedMinors().some((minor) => version.startsWith(`${minor}.`));
       const mayFetch = isKnown && !isFileOnly;
       if (offered.has(version) || files.has(version) || (mayFetch && (await store.list(`${prefix}${version}/`)).length > 0)) return;
-      const asked = Object.values(architectures).map(async (architecture) => mayFetch && resolveSoftware({ version, architecture }, {}));
-      const answer = await Promise.any(asked).catch(({ errors: [first] }: AggregateError) =>
-        String(first instanceof Error && first.message),
-      );
-      if (typeof answer === 'object') return void offered.add(version);
-      const why = answer === false ? '' : `its release cannot be downloaded (${answer}), and `;
+      const ask = async (architecture: string): Promise<void> => {
+        const pinned = await resolveSoftware({ version, architecture }, {});
+        offered.getOrInsert(version, new Map()).set(architecture, pinned);
+      };
+      const [answer] = await Promise.allSettled(mayFetch ? Object.values(architectures).map(ask) : []);
+      if (offered.has(version)) return;
+      const cause: unknown = answer?.status === 'rejected' && answer.reason;
+      const why = cause instanceof Error ? `its release cannot be downloaded (${cause.message}), and ` : '';
       throw new VersionNotAvailableError(
         `Kubernetes ${version}: ${why}${files.folder} has no software file for hosts. Nothing was changed. Run: slipway setup --only hosts --kubernetes-version ${version}`,
       );

@@ -26,7 +26,7 @@ has_digest() { [ "$(if command -v openssl >/dev/null; then openssl sha256 -r; el
 /** `keep DIGEST BYTES SENDER` stores its input. It trusts no sender: it reads no more than BYTES, and compares the digest of what is on the disk. */
 const defineKeep = `keep() {
   part=${filesFolder}/part-$$-$1
-  if head -c "$2" >"$part" && has_digest "$part" "$1" && sync "$part" && echo "$3" >"${filesFolder}/$1.from"; then mv "$part" "${filesFolder}/$1"
+  if head -c "$2" >"$part" && has_digest "$part" "$1" && echo "$3" >"${filesFolder}/$1.from"; then mv "$part" "${filesFolder}/$1"
   else [ ! -s "$part" ] || echo "$3 has sent other bytes than those of sha256:$1" >&2; rm -f "$part"; return 1; fi
 }`;
 const keep = ({ digest, bytes = mostBytes }: SharedFile, sender: string): string => `keep ${digest} ${bytes} ${quote(sender)}`;
@@ -35,7 +35,7 @@ const keep = ({ digest, bytes = mostBytes }: SharedFile, sender: string): string
 export const listKeptScript = (files: readonly SharedFile[]): string =>
   `for digest in ${digestsOf(files)}; do [ ! -e "${filesFolder}/$digest" ] || echo "$digest"; done`;
 
-/** Like `listKeptScript`, and first deletes the files that the disk has damaged. With `isAll`, it deletes all other files too. */
+/** Like `listKeptScript`, and first deletes the files that the disk or a power cut has damaged. With `isAll`, it deletes all other files too. */
 export function checkKeptScript(files: readonly SharedFile[], isAll: boolean): string {
   return `${begin}
 wanted=' ${digestsOf(files)} '

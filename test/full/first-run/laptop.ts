@@ -46,9 +46,10 @@ export async function makeLaptop(options: {
   const variables = Object.entries({ DOCKER_HOST: `unix://${home}/no-docker.sock`, ...env }).map((variable) => variable.join('='));
   const [first, ...enter] = lab === undefined ? ['env'] : ['nsenter', `--net=/run/netns/${name}`, 'env'];
   /** Runs a script in the user's home, and returns all that it prints. */
-  const sh = (script: string): Promise<string> =>
+  const sh = (script: string, onLine: (line: string) => void = () => undefined): Promise<string> =>
     runCommand(first, [...enter, '-i', ...variables, 'sh', '-ec', `exec 2>&1; ${script}`], {
       cwd: home,
+      onLine,
       log: join(checkout, 'test-output', 'laptop.log'),
     });
   undo.defer(async () => void (await sh('[ ! -e .slipway ] || slipway down')));
