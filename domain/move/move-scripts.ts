@@ -101,7 +101,7 @@ export function finishProgramScript({ folder, node, product }: Readonly<Record<'
   return `printf '%s\\n' '#!/bin/sh' ${quote(`HOME=${hostedFolder} exec ${command} "$@"`)} >slipway.new
 chmod 0700 slipway.new
 ./slipway.new --version >/dev/null
-(cd ${quote(root)}; ${hostedFolder}/${node} --eval "require('@temporalio/worker')")
+(cd ${quote(root)} && ${hostedFolder}/${node} --eval "require('@temporalio/worker')")
 sync -f .
 [ -e slipway ] || ln -sfn ${folder}/slipway slipway
 mv slipway.new ${folder}/slipway`;

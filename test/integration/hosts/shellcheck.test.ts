@@ -62,6 +62,7 @@ import { guardHostScript } from '../../../domain/guard/guard-scripts.ts';
 import { orderScript, selfFenceScripts } from '../../../domain/guard/self-fence-scripts.ts';
 import { shutdownScripts } from '../../../domain/guard/shutdown-scripts.ts';
 import { readFilesScript } from '../../../domain/hosts/kubeadm-look-scripts.ts';
+import * as moving from '../../../domain/move/move-scripts.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
@@ -77,7 +78,18 @@ const [kept, share] = [
 ];
 
 /** Examples of the scripts that take arguments, by the name of their function. */
+const move = { id, phase: 'moved', host: 'a', key: { privateKey: '', publicKey: 'ssh-ed25519 AAAA' } } as const;
+const hosted = { folder: 'program-1', node: 'node-1', product: 'slipway', stamp: id };
+
 const rendered = {
+  claimScript: moving.claimScript(move, user),
+  finishProgramScript: moving.finishProgramScript(hosted),
+  holdsScript: moving.holdsScript(move),
+  keepNodeScript: moving.keepNodeScript(id),
+  lookScript: moving.lookScript(['ipmitool']),
+  startScript: moving.startScript(hosted),
+  unpackNodeScript: moving.unpackNodeScript({ digest: id, member: 'bin/node', to: id }),
+  wipeScript: moving.wipeScript(move, user),
   guardHostScript: guardHostScript('w-1', [controlPlane]),
   orderScript: orderScript(controlPlane, { node: 'cp-1', renewedAt: '1', version: '2', readAt: '3' }),
   endShareScript: endShareScript(share),
