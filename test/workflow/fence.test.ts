@@ -192,7 +192,10 @@ test('a removal that finds the host off before any fence writes that proof into 
   await world.writer.setPower(machine, false);
   const { operationId } = await send('early', 'replace', { machine });
   await untilEnded('early', operationId);
-  expect(JSON.stringify(await world.records.readJournal(world.uid))).toContain('fence: its host is off or deleted');
+  // The workflow shows an operation's end before it has written that into the journal.
+  const read = async (): Promise<string> => JSON.stringify(await world.records.readJournal(world.uid));
+  await untilTrue("the journal's entry", async () => (await read()).includes('RemoveMachine'));
+  expect(await read()).toContain('fence: its host is off or deleted');
 });
 
 /** Cuts off a Machine without a power command, checks that an operation waits for its fence, vouches, and returns the ended operation. */
