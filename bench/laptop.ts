@@ -34,7 +34,7 @@ async function measure({ name, command, start, hasEverything }: Side) {
   const started = await lap(tools + start);
   const generate = `generate cluster lab --infrastructure ssh --control-plane-machine-count 3 --virtual-address ${lab.freeAddress(200)}`;
   const added = await lap(`slipway host add node1 node2 node3; slipway ${generate} > lab.yaml`);
-  // A control plane's step ends when its Node is Ready. The command goes on to the first backup.
+  // Times the last init or join, which ends when its Node is Ready. `apply` itself also waits for the first backup.
   let seconds = 0;
   await laptop.sh('slipway apply -f lab.yaml --yes', (line) => {
     if (/ (init|join): done/.test(line)) seconds = (performance.now() - began) / 1000;

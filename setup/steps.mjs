@@ -49,6 +49,7 @@ const worthMeasuring = 90;
 export async function planSteps(found, kubernetesVersion) {
   const release = releaseOf(kubernetesVersion);
   const { engine } = found;
+  const engineRoot = engine?.state === 'ready' ? engine.root : undefined;
   const decision = engine === undefined ? 'use' : decideEngine(await engineFacts(engine));
   const npm = found.packages ? [] : [step({ name: 'npm', title: 'npm packages', run: (log) => installPackages({ checkout, log }) })];
   // Set-up can neither judge the engine nor list its images until Docker runs, so it plans the remaining steps afterwards.
@@ -57,15 +58,10 @@ export async function planSteps(found, kubernetesVersion) {
   if (!found.shellcheck) requireShellcheckInstallable(postgresqlFacts());
   if (!found.browser) requireInstallable(browserFacts());
   if (found.missingSoftware !== undefined && found.missingSoftware.runtime === undefined) await findApt();
-  // The plan depends on what can be downloaded, and downloads need a package. Debian's image needs none, so it is made meanwhile.
+  // `chooseSources` needs the npm packages, so the other steps are planned after those. Only the base image is built beside them.
   if (!found.packages) {
     const first = [...npm, ...planImages({ found, release }).filter(({ name }) => name === 'base')];
-    checkDisks(
-      await measureDisks(estimateBytes(first), {
-        go: (await findGo()).caches,
-        engine: engine?.state === 'ready' ? engine.root : undefined,
-      }),
-    );
+    checkDisks(await measureDisks(estimateBytes(first), { go: (await findGo()).caches, engine: engineRoot }));
     return { steps: first, estimate: [], looksAgain: true };
   }
   // On Linux, the host's etcd is also that of Machines.
@@ -91,7 +87,7 @@ export async function planSteps(found, kubernetesVersion) {
       next: ['export SLIPWAY_CACHE="$HOME/slipway-cache"   (also in your shell\'s profile)', `then run: ${again}`],
     });
   }
-  checkDisks(await measureDisks(estimateBytes(steps), { go: caches, engine: engine?.state === 'ready' ? engine.root : undefined }));
+  checkDisks(await measureDisks(estimateBytes(steps), { go: caches, engine: engineRoot }));
   const cores = availableParallelism();
   const seconds = estimateSeconds(steps, cores);
   const slowness = seconds < worthMeasuring ? 1 : await measureSlowness(cores);

@@ -45,7 +45,7 @@ import { composeBackups, serverTools } from './backups.ts';
 import type { WorkerConfig } from './config.ts';
 import { connectEngine } from './connect-engine.ts';
 import { findHelm } from './set-up.ts';
-import { createHostAccess, usesOnlyHosts } from './hosts.ts';
+import { createHostAccess, needsNoDocker } from './hosts.ts';
 import { countNotices } from './metrics.ts';
 import { openStore } from './open-store.ts';
 import { createProviderLookup, createProviders, etcdImageTag } from './providers.ts';
@@ -190,7 +190,7 @@ export async function composeActivities(
     sendPage: (workflowId, ...page) => client.workflow.getHandle(workflowId).signal(pageSignal, ...page),
     describe: async () => {
       const described = await describeEngine(docker);
-      const isSpared = described.dockerVersion === undefined && (await usesOnlyHosts(hosts.inventory, store));
+      const isSpared = described.dockerVersion === undefined && (await needsNoDocker(hosts.inventory, store));
       return {
         ...described,
         ...(isSpared && { needsNoDocker: true }),

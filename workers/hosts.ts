@@ -47,8 +47,8 @@ export function createHostAccess(deps: {
   return { inventory, runner, software: { ...software, ...createEngineImages({ docker, folder: join(cacheDir(), 'hosts') }) } };
 }
 
-/** Returns whether the installation has no cluster in Docker, and either has hosts or pools, or has not been given an engine. */
-export async function usesOnlyHosts(inventory: Inventory, store: Store): Promise<boolean> {
+/** True if no cluster runs in Docker. An installation without hosts and pools still needs the engine that DOCKER_HOST names. */
+export async function needsNoDocker(inventory: Inventory, store: Store): Promise<boolean> {
   const [hosts, pools, withDocker] = await Promise.all([inventory.list(), inventory.pools.list(), listClaimedHosts(store)]);
   return (hosts.length + pools.length > 0 || !process.env['DOCKER_HOST']) && withDocker.length === 0;
 }

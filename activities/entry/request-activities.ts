@@ -45,7 +45,7 @@ export type InstallationDescription = EngineDescription & {
   /** Address of the worker's Docker engine, for example "unix:///var/run/docker.sock" or "tcp://… (context lab)". */
   readonly dockerEndpoint?: string;
   readonly webUi?: string;
-  /** Set if Docker does not answer, and the installation uses only hosts and clouds. */
+  /** Set if Docker does not answer, and the installation does not need it. */
   readonly needsNoDocker?: boolean;
   /** All provider hosts with the number of their Docker clusters. Undefined: there is only one. */
   readonly hosts?: readonly { readonly name: string; readonly clusters: number }[];

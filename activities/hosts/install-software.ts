@@ -29,7 +29,7 @@ import { createSoftwareSpreader, importTimeoutMs } from './spread-software.ts';
 const lookTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
 
-/** What fetching and unpacking need. All other packages are installed meanwhile. */
+/** Commands that `deliver` runs on a host. It waits for the host's packages only if one of these is missing. */
 const fetchTools = ['curl', 'gzip', 'tar'];
 
 type Request = { readonly cluster: ClusterIdentity; readonly onProgress: (doing: string) => void };
@@ -83,14 +83,14 @@ export function createHostInstaller(
       const look = [lookForSoftwareScript, ...(needsNft ? [lookForNftScript] : []), ...(holdsEndpoint ? [lookForKeepalivedScript] : [])];
       const { found, id, delivery, replacePolicies } = await open(host, request, look, signal);
       const missing = [...new Set(found.split('\n').flatMap((line) => /^missing=(.+)$/.exec(line)?.[1] ?? []))];
-      const [what, isInstalled] = [`installing Kubernetes ${version}`, missing.length === 0 && found.includes(`software=${id}\n`)];
-      const packages = installPackages(host, missing, onProgress, signal);
-      const unpack = async (): Promise<void> => {
-        if (missing.some((tool) => fetchTools.includes(tool))) await packages;
-        onProgress(`Kubernetes ${version} and its images`);
-        if (!found.includes(`unpacked=${id}\n`)) await deliver({ ...delivery, what }, (archive) => unpackScript({ id, archive }));
-      };
-      if (!isInstalled) {
+      if (missing.length > 0 || !found.includes(`software=${id}\n`)) {
+        const what = `installing Kubernetes ${version}`;
+        const packages = installPackages(host, missing, onProgress, signal);
+        const unpack = async (): Promise<void> => {
+          if (missing.some((tool) => fetchTools.includes(tool))) await packages;
+          onProgress(`Kubernetes ${version} and its images`);
+          if (!found.includes(`unpacked=${id}\n`)) await deliver({ ...delivery, what }, (archive) => unpackScript({ id, archive }));
+        };
         await untilAllEnded([packages, unpack()]);
         await runOn(host, what, installScript(), { signal, timeoutMs: importTimeoutMs });
       }

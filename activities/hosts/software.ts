@@ -41,7 +41,7 @@ export function createHostSoftware(deps: Deps): HostSoftware {
   const { files, store, records, isFileOnly } = deps;
   const describe = createUpstreamSoftware(deps);
   const choosing = new Map<string, Promise<SoftwareChoice>>();
-  /** What upstream has answered to `check`, by version and architecture. A new cluster's hosts need not wait for the same answers. */
+  /** The digests that `check` has resolved, by version and architecture. `choose` reuses them for a new cluster. */
   const offered = new Map<string, Map<string, PinnedSoftware>>();
   const read = async (key: string): Promise<SoftwareChoice> => (await readDocument(store, 'software', key)) ?? {};
 

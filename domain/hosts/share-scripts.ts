@@ -35,7 +35,7 @@ const keep = ({ digest, bytes = mostBytes }: SharedFile, sender: string): string
 export const listKeptScript = (files: readonly SharedFile[]): string =>
   `for digest in ${digestsOf(files)}; do [ ! -e "${filesFolder}/$digest" ] || echo "$digest"; done`;
 
-/** Like `listKeptScript`, and first deletes the files that the disk or a power cut has damaged. With `isAll`, it deletes all other files too. */
+/** Deletes those of `files` whose digest is wrong, as after a power cut, and prints the others' digests. `isAll` also deletes all unlisted files. */
 export function checkKeptScript(files: readonly SharedFile[], isAll: boolean): string {
   return `${begin}
 wanted=' ${digestsOf(files)} '

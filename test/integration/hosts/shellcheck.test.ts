@@ -77,10 +77,10 @@ const [kept, share] = [
   { address: '192.0.2.1', port: 61_000 },
 ];
 
-/** Examples of the scripts that take arguments, by the name of their function. */
 const move = { id, phase: 'moved', host: 'a', key: { privateKey: '', publicKey: 'ssh-ed25519 AAAA' } } as const;
 const hosted = { folder: 'program-1', node: 'node-1', product: 'slipway', stamp: id };
 
+/** Examples of the scripts that take arguments, by the name of their function. */
 const rendered = {
   claimScript: moving.claimScript(move, user),
   finishProgramScript: moving.finishProgramScript(hosted),
