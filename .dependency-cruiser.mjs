@@ -22,6 +22,7 @@ const activityFolders = [
   ['backup', 'helm', 'watch', 'alerts'],
   ['services'],
   [
+    'changes',
     'fencing',
     'egress',
     'provider-hosts',

@@ -77,6 +77,7 @@ import { isServingOnHosts } from './hosts/is-serving-on-hosts.ts';
 import { createRotationActivities } from './entry/rotation-activities.ts';
 import { provideTools } from './backup-server/serve-backup.ts';
 import { defined } from '../api/defined.ts';
+import type { Recorders } from './changes/recorders.ts';
 
 type DepsOf<Create extends (deps: never, ...more: never[]) => unknown> = Parameters<Create>[0];
 
@@ -94,6 +95,7 @@ type Deps = Pick<DepsOf<typeof createRequestActivities>, 'describe'> &
   Pick<DepsOf<typeof createBootstrapActivities>, 'etcdImageTag'> & {
     readonly hosts: HostDeps & Pick<DepsOf<typeof createAdoptKubeadmActivities>, 'software'>;
     readonly fence: Fence;
+    readonly recorders: Recorders;
     readonly marks: ClusterMarks;
     readonly keeper: WorkflowKeeper;
     readonly steps: StepLookup;
@@ -112,12 +114,13 @@ export type HostActivities = ReturnType<typeof createActivities>['host'];
 
 /** Creates all activities, by task queue. This is their only list; each one's own file declares where it runs. */
 export function createActivities(services: Services, deps: Deps) {
-  const { hosts, keeper, fence, store, uptime, apiClients, etcdImageTag, toolsOf } = deps;
+  const { hosts, keeper, fence, store, uptime, apiClients, etcdImageTag, toolsOf, recorders, workerVersion } = deps;
   const [{ inventory }, { records, box, now }, { continueCluster }] = [hosts, services, keeper];
   const [onHosts, serving] = [
     { ...services, ...hosts },
-    { ...services, toolsOf, ...defined({ toolDownloads: deps.toolDownloads }) },
+    { ...services, recorders, toolsOf, ...defined({ toolDownloads: deps.toolDownloads }) },
   ];
+  const restoring = { ...services, recorders, workerVersion, etcdTools: (version: string) => provideTools(deps, 'etcd', version) };
   const ofInventory = createInventoryActivities({ ...hosts, forgetNode: deps.forgetNode, box, now });
   const all = {
     ...createRecordActivities({ ...services, recorded: deps.recorded, continueCluster }, deps.steps),
@@ -180,8 +183,8 @@ export function createActivities(services: Services, deps: Deps) {
       isOnHosts: async (cluster) => (await inventory.listOf(cluster)).length > 0,
     }),
 
-    ...createBackupActivities(onHosts, deps.workerVersion),
-    ...createBackupRequestActivities(services, (version) => provideTools(deps, 'etcd', version)),
+    ...createBackupActivities(onHosts, workerVersion),
+    ...createBackupRequestActivities(restoring, restoring.etcdTools),
     ...createBackupScheduleActivities(services),
     ...createAuditLogActivities(services),
     ...createBackupCopyActivities(services),
@@ -189,9 +192,9 @@ export function createActivities(services: Services, deps: Deps) {
     ...createLookActivities({ ...serving, apiClients, sendPage: deps.sendPage }),
     ...createDrillActivities(serving),
     ...createRehearsalActivities(serving),
-    ...createRecoveryRequestActivities(services),
+    ...createRecoveryRequestActivities(restoring),
     ...createRecoveryActivities(services),
-    ...createRecoverOntoActivities({ ...services, inventory, seeds: createClusterSeeds(store), isUnderWay: deps.isUnderWay }),
+    ...createRecoverOntoActivities({ ...restoring, inventory, seeds: createClusterSeeds(store), isUnderWay: deps.isUnderWay }),
     ...createSurveyActivities(services),
     ...createSeedActivities({ ...onHosts, store, fence }),
     ...createReuseActivities(services),

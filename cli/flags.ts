@@ -115,3 +115,8 @@ export function refuseFlags<Flags extends object>(flags: Flags, refused: readonl
   const given = refused.find((flag) => flags[flag] !== undefined);
   if (given !== undefined) throw new UsageError({ what: `--${given.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)} ${why}` });
 }
+
+export const atFlag = [
+  '--at <time>',
+  'go back to this moment: "10m ago", "12:00" or "2027-01-09 12:00:05 UTC"; without a zone it is local time',
+] as const;

@@ -9,7 +9,7 @@ import type { Store } from '../activities/seams/store.ts';
 import { createBackupCopies } from '../activities/store/backup-copies.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
 import { createBackupSchedules } from '../activities/temporal/backup-schedules.ts';
-import { platformOf, toolPath } from '../config/tool-paths.mjs';
+import { platformOf, slipwayHome, toolPath } from '../config/tool-paths.mjs';
 import { backupScheduleId } from '../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../workflows/contracts/messages.ts';
@@ -19,6 +19,12 @@ import { releaseOf } from '../api/versions.mjs';
 import { readChecksum } from '../config/upstream.mjs';
 import { setUp } from './set-up.ts';
 import type { ServerTools, ToolDownloads } from '../activities/backup-server/serve-backup.ts';
+import { join } from 'node:path';
+import { Runtime } from '@temporalio/worker';
+import { createOutbox } from '../activities/changes/outbox.ts';
+import { createRecorders } from '../activities/changes/recorders.ts';
+import { createEtcdctlWatch } from '../activities/etcd/etcdctl-watch.ts';
+import type { Services } from '../activities/services/services.ts';
 
 export async function composeBackups(config: DestinationConfig, client: Client, store: Store, box: SecretBox) {
   const destination = await createDestination(config, store);
@@ -43,6 +49,16 @@ export async function composeBackups(config: DestinationConfig, client: Client, 
     copies: createBackupCopies(store),
     toolDownloads,
   };
+}
+
+export function composeRecorders(deps: Services & Pick<Parameters<typeof createRecorders>[0], 'inventory' | 'isHeld'>) {
+  return createRecorders({
+    ...deps,
+    watch: createEtcdctlWatch(deps.runner),
+    // A home may serve several stores, each with its own destination.
+    outbox: createOutbox(join(slipwayHome(process.env), 'outbox', deps.installation), deps.destination),
+    warn: (message, facts) => Runtime.instance().logger.warn(message, facts),
+  });
 }
 
 async function createDestination(config: DestinationConfig, store: Store): Promise<BackupDestination> {

@@ -41,7 +41,7 @@ import { controlTaskQueue, hostTaskQueue, workflowTypes, type AutoscaleInput } f
 import { cloudProblemsSignal, clusterQuery, clusterWorkflowId, alertsSignal, pageSignal } from '../workflows/contracts/messages.ts';
 import { clusterNameKey, startUnlisted, clusterHealthyKey } from '../workflows/contracts/search-attributes.ts';
 import { composeAccess } from './access.ts';
-import { composeBackups, serverTools } from './backups.ts';
+import { composeBackups, composeRecorders, serverTools } from './backups.ts';
 import type { WorkerConfig } from './config.ts';
 import { connectEngine } from './connect-engine.ts';
 import { findHelm } from './set-up.ts';
@@ -131,8 +131,10 @@ export async function composeActivities(
   /** True if this installation must leave a cluster alone, because it is another's or has moved on from its stored state. */
   const isHeld = async (uid: string) => (await fence.isTaken(uid)) || (await records.load(uid))?.work?.movedOn !== undefined;
   const { leases, tell: tellFence } = composeFencing(client, services);
+  const recorders = composeRecorders({ ...services, inventory: hosts.inventory, isHeld });
   const recorded = async (record: ClusterRecord): Promise<void> => {
     leases.meet(record);
+    recorders.meet(record);
     keeper.recorded(record);
     if (record.work?.movedOn === undefined) await mirrors.recorded(record);
   };
@@ -170,6 +172,7 @@ export async function composeActivities(
     forgetNode,
     tellFence,
     recorded,
+    recorders,
     workerVersion,
     etcdImageTag,
     toolsOf: serverTools,
@@ -208,7 +211,7 @@ export async function composeActivities(
     prober,
     client,
     host: config.host,
-    met: (record) => [autoscaler, mirrors, leases].forEach((each) => each.meet(record)),
+    met: (record) => [autoscaler, mirrors, leases, recorders].forEach((each) => each.meet(record)),
     findCluster: clusters.find,
     records: { load: async (uid) => ((await keeper.compare(uid).then(() => isHeld(uid))) ? undefined : records.load(uid)) },
     look: createControlPlaneLook({
@@ -223,6 +226,7 @@ export async function composeActivities(
     /** Health checks of this host's control planes. */
     watch,
     leases,
+    recorders,
     /** The providers' event sources, which report immediately when a machine of a cluster has stopped. */
     ends: Object.values(providers).flatMap(({ machines }) => machines.ends ?? []),
     /** Runs until aborted: cleans up SSH hosts that are reachable again, fences silent ones, and starts the pools' workflows. */

@@ -56,3 +56,15 @@ export async function countClusters(client: WorkflowClient, drills: DrillRecords
     await delay(lookEveryMs, undefined, { signal }).catch(() => undefined);
   }
 }
+
+/** Updates the gauge `slipway_recovery_loss_seconds`. A gauge cannot be removed, so that of a cluster that is no longer recorded is 0. */
+export async function gaugeLosses(losses: () => ReadonlyMap<string, number>, signal: AbortSignal): Promise<void> {
+  const help = 'how much of the latest writes a recovery of a cluster would lose now';
+  const gauge = Runtime.instance().metricMeter.createGauge('slipway_recovery_loss_seconds', 'int', undefined, help);
+  let before = losses();
+  while (await delay(2_000, true, { signal }).catch(() => false)) {
+    const now = losses();
+    for (const cluster of new Set([...before.keys(), ...now.keys()])) gauge.set(Math.ceil((now.get(cluster) ?? 0) / 1000), { cluster });
+    before = now;
+  }
+}

@@ -15,7 +15,7 @@ import { readWorkerConfig, type WorkerConfig } from './config.ts';
 import type { composeActivities } from './dependencies.ts';
 import { createControlWorker, createHostWorkers } from './host-workers.ts';
 import { createLogger } from './logger.ts';
-import { countClusters } from './metrics.ts';
+import { countClusters, gaugeLosses } from './metrics.ts';
 import { readerSinks } from './readers.ts';
 import { keepRotatingLogs } from './rotate-logs.ts';
 import { isOpenUnasked } from '../config/closing-choice.mjs';
@@ -106,6 +106,8 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   );
   const continuing = keepContinuing(signal, inRound);
   const tending = activities.maintainHosts(signal);
+  const recording = activities.recorders.run(signal);
+  const gauging = config.metricsAddress === undefined ? undefined : gaugeLosses(activities.recorders.losses, signal);
   const rotating = keepRotatingLogs(join(slipwayHome(env), 'logs'), { signal, failed: warnOf('a log could not be rotated') });
   const workers = [control, ...host];
   const keeping = config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal }) : undefined;
@@ -115,7 +117,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   await runWorkers(workers).finally(() => stopped.abort());
   alerts?.close();
   alerts?.closeAllConnections();
-  await Promise.all([counting, watching, continuing, tending, rotating, keeping, renewing, ...listening]);
+  await Promise.all([counting, watching, continuing, tending, recording, gauging, rotating, keeping, renewing, ...listening]);
   await activities.close();
   await temporal.close();
 }

@@ -5,6 +5,7 @@ import type { BackupDestination } from '../seams/backup-destination.ts';
 import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import type { Provider } from '../seams/provider.ts';
 import type { Fence } from './fence.ts';
+import { pieceOfKey } from '../../domain/backup/changes/piece.ts';
 
 /** Returns the UID of the cluster that uses a host, or whose former Machine is still to be cleaned off it. */
 export const clusterOn = ({ host, claim }: HostEntry): string | undefined => (claim ?? host.quarantined?.was)?.cluster.uid;
@@ -34,7 +35,7 @@ export function fenceBackups(fence: Fence, destination: BackupDestination): Back
   return {
     ...destination,
     async delete(key, signal) {
-      const uid = /^[^/]+\/([a-z0-9-]{1,63})\/[^/]+\.slipway-backup$/.exec(key)?.[1];
+      const uid = /^[^/]+\/([a-z0-9-]{1,63})\/[^/]+\.slipway-backup$/.exec(key)?.[1] ?? pieceOfKey(key)?.cluster.uid;
       if (uid !== undefined) await fence.assertOwn(uid);
       return destination.delete(key, signal);
     },

@@ -16,6 +16,8 @@ import { unpackBackup } from '../backup/verify-backup.ts';
 import { unsealKeys } from '../backup/backup-key.ts';
 import { supportedMinors } from '../../api/versions.mjs';
 import { FinalError } from '../runtime/final-error.ts';
+import { connectEtcd, type EtcdClient, flagsForWriting } from '../backup/etcd-client.ts';
+import { contentsAt, type Moment } from '../changes/reach-moment.ts';
 
 /** Paths of one Kubernetes version's programs on this host. */
 export type ServerTools = EtcdTools & { readonly 'kube-apiserver': string };
@@ -67,6 +69,7 @@ export async function findObstacle({ toolsOf, toolDownloads }: Tools, version: s
 export type ServedBackup = Api & {
   readonly kubeconfig: string;
   readonly port: number;
+  readonly etcd: EtcdClient;
   /** Calls `read` with each resource, and returns those for which an API server has answered with an error. */
   readonly readEach: (resources: readonly ApiResource[], read: (resource: ApiResource) => Promise<void>) => Promise<readonly Unread[]>;
   readonly requireRunning: () => Promise<void>;
@@ -76,12 +79,12 @@ export type ServedBackup = Api & {
 type Instead = { readonly version: string; readonly settingsOf: (backup: ReadBackup, files: Files) => ServerSettings };
 
 /**
- * Runs `use` while an API server on this host serves a backup.
+ * Runs `use` while an API server on this host serves a backup, or a moment that follows it.
  * @throws BackupNotOpenedError, TemporaryServerError, and what `readBackup` throws
  */
 export async function serveBackup<T>(
   deps: ServingDeps,
-  { cluster, id, key, instead }: BackupReference & { readonly instead?: Instead },
+  { cluster, id, key, instead, moment }: BackupReference & { readonly instead?: Instead; readonly moment?: Moment },
   use: (served: ServedBackup, backup: ListedBackup) => Promise<T>,
 ): Promise<T> {
   const [signal, where] = [cancellationSignal(), `backup ${id} of cluster ${cluster}`];
@@ -89,7 +92,10 @@ export async function serveBackup<T>(
   if (backup.etcd.version === simulatedEtcdVersion) {
     throw new NotSimulatedError(backup.etcd.machine, 'no real API server can read its backup');
   }
-  const { version, settingsOf } = instead ?? { version: backup.kubernetesVersion, settingsOf: settingsOfBackup };
+  const { version, settingsOf } = instead ?? {
+    version: (moment?.state?.manifest ?? backup).kubernetesVersion,
+    settingsOf: settingsOfBackup,
+  };
   if (isSupported(version)) await provideTools(deps, 'kube-apiserver', version);
   const obstacle = await findObstacle({ toolsOf: deps.toolsOf }, version, backup.etcd.bytes);
   if (obstacle !== undefined) throw new BackupNotOpenedError(obstacle);
@@ -102,8 +108,10 @@ export async function serveBackup<T>(
   const read = await unpackBackup({ ...(await deps.catalog.open({ ...backup.cluster, id }, keys, signal)), onFiles }, scratch);
 
   reportProgress({ phase: `starting etcd and kube-apiserver ${version} on ${where}` });
-  const [tools, settings] = [deps.toolsOf(version), settingsOf(read, files)];
-  await startEtcd({ scratch, tools, where, signal }, settings.etcdFlags);
+  const [tools, settings] = [deps.toolsOf(version), settingsOf(moment ? contentsAt(read, moment) : read, files)];
+  await startEtcd({ scratch, tools, where, signal }, moment ? flagsForWriting : settings.etcdFlags);
+  using etcd = connectEtcd(scratch, signal);
+  if (moment) await etcd.write(moment.values);
   const server = await startApiServer({
     scratch,
     program: tools['kube-apiserver'],
@@ -112,7 +120,7 @@ export async function serveBackup<T>(
     signal,
   });
   try {
-    return await use({ ...server, signal, readEach: (...args) => readEach(settings, ...args) }, backup);
+    return await use({ ...server, etcd, signal, readEach: (...args) => readEach(settings, ...args) }, backup);
   } catch (error) {
     await server.requireRunning();
     throw error;

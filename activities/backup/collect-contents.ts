@@ -12,6 +12,7 @@ import type { ClusterRecord } from '../../stored/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import { toStored } from '../store/documents.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
+import type { ReadBackup } from './read-backup.ts';
 
 type HeldSecrets = Pick<
   ClusterSecrets,
@@ -20,66 +21,66 @@ type HeldSecrets = Pick<
 
 export type BackupContents = { readonly manifest: BackupManifest; readonly revisions: Buffer; readonly secrets: Buffer };
 
-/**
- * Collects a cluster's record, revisions, secrets, hosts and pools for its backup, and builds the backup's manifest, which also lists the etcd snapshot
- * and the control plane's files.
- */
-export async function collectContents(request: {
+/** What a backup holds besides etcd's snapshot and the control plane's files. */
+export type CollectedState = Omit<ReadBackup, 'manifest'> & {
+  readonly manifest: Omit<BackupManifest, 'id' | 'createdAt' | 'etcd' | 'parts'>;
+};
+
+/** Collects a cluster's record, revisions, secrets, hosts and pools. */
+export async function collectState(request: {
   readonly uid: string;
-  readonly id: string;
-  /** When the backup was started, in epoch milliseconds. */
-  readonly createdAt: number;
-  readonly taken: TakenSnapshot;
   readonly records: Pick<ClusterRecords, 'load' | 'listRevisions'>;
   readonly secrets: HeldSecrets;
   readonly hosts: readonly BackupHost[];
   readonly poolsOf: (record: ClusterRecord) => Promise<readonly BackupPool[]>;
-}): Promise<BackupContents> {
-  const { uid, id, createdAt, taken, hosts } = request;
+}): Promise<CollectedState> {
+  const { uid, hosts } = request;
   const record = await request.records.load(uid);
   if (record?.allocation === undefined) {
     throw new ClusterNotFoundError(`the store has no complete record of cluster ${uid}. No backup was taken.`);
   }
   const [held, pools] = await Promise.all([collectSecrets(uid, record.machines, request.secrets), request.poolsOf(record)]);
-  const { delivered, ...fitting } = keepWhatFits(record.desired, await request.records.listRevisions(uid), held.delivered);
-  const revisions = Buffer.from(JSON.stringify(fitting.revisions.map((revision) => toStored('revision', revision))));
-  const secrets = Buffer.from(
-    JSON.stringify(
-      toStored('backupSecrets', {
-        ...held,
-        delivered,
-        ...(pools.length === 0 ? {} : { pools }),
-        ...(hosts.length === 0 ? {} : { hosts }),
-      }),
-    ),
-  );
+  const { delivered, revisions } = keepWhatFits(record.desired, await request.records.listRevisions(uid), held.delivered);
   const { identity: cluster, desired, allocation, machines, revision, version: recordVersion, createdAt: clusterCreatedAt } = record;
   const sayings = userSettingsOf(record.standing ?? {});
+  return {
+    revisions,
+    secrets: { ...held, delivered, ...(pools.length === 0 ? {} : { pools }), ...(hosts.length === 0 ? {} : { hosts }) },
+    manifest: {
+      formatVersion: BACKUP_FORMAT_VERSION,
+      cluster,
+      kubernetesVersion: oldestVersion(joinedControlPlanes(machines)) ?? desired.controlPlane.version,
+      host: allocation.host,
+      allocation,
+      endpoint: `https://${clusterEndpoint(allocation, desired.network.apiServerPort)}`,
+      machines,
+      desired,
+      revision,
+      recordVersion,
+      clusterCreatedAt,
+      ...(Object.keys(sayings).length === 0 ? {} : { sayings }),
+    },
+  };
+}
+
+/** Returns a backup's documents. Its manifest also lists the etcd snapshot and the control plane's files. */
+export function encodeContents(
+  state: CollectedState,
+  { id, createdAt, taken }: Pick<BackupManifest, 'id' | 'createdAt'> & { readonly taken: TakenSnapshot },
+): BackupContents {
+  const revisions = Buffer.from(JSON.stringify(state.revisions.map((revision) => toStored('revision', revision))));
+  const secrets = Buffer.from(JSON.stringify(toStored('backupSecrets', state.secrets)));
   const parts: readonly BackupPart[] = [
     measure('revisions.json', revisions),
     measure('secrets.json', secrets),
     { path: 'control-plane-files.tar', ...taken.files },
     { path: 'etcd-snapshot.db', bytes: taken.etcd.bytes, sha256: taken.etcd.sha256 },
   ];
-  const manifest: BackupManifest = {
-    formatVersion: BACKUP_FORMAT_VERSION,
-    id,
-    cluster,
-    createdAt,
-    kubernetesVersion: oldestVersion(joinedControlPlanes(machines)) ?? desired.controlPlane.version,
-    etcd: taken.etcd,
-    host: allocation.host,
-    allocation,
-    endpoint: `https://${clusterEndpoint(allocation, desired.network.apiServerPort)}`,
-    machines,
-    desired,
-    revision,
-    recordVersion,
-    clusterCreatedAt,
-    ...(Object.keys(sayings).length === 0 ? {} : { sayings }),
-    parts,
+  return {
+    manifest: { ...state.manifest, formatVersion: BACKUP_FORMAT_VERSION, id, createdAt, etcd: taken.etcd, parts },
+    revisions,
+    secrets,
   };
-  return { manifest, revisions, secrets };
 }
 
 async function collectSecrets(uid: string, machines: readonly { readonly uid: string }[], secrets: HeldSecrets): Promise<BackupSecrets> {

@@ -1,6 +1,6 @@
 import { randomUUID, hash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
-import { mkdir, open, readdir, rm, stat, statfs, appendFile } from 'node:fs/promises';
+import { mkdir, open, readdir, rm, rmdir, stat, statfs, appendFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { BackupDestination, StoredObject } from '../seams/backup-destination.ts';
 import { hasCode, ifExists, linkNew } from '../store/atomic-files.ts';
@@ -12,6 +12,7 @@ import {
 } from './errors.ts';
 import type { Store } from '../seams/store.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
+import { pieceOfKey } from '../../domain/backup/changes/piece.ts';
 
 /**
  * Folder for incomplete files. It is on the same file system, so that a finished file can be linked into place, and is
@@ -97,6 +98,8 @@ export function createDirectoryDestination(options: {
       guard(`delete ${key}`, async () => {
         await stat(root);
         await rm(pathOf(key), { force: true });
+        // Each hour of changes has a folder, which goes with its last file.
+        if (pieceOfKey(key) !== undefined) await rmdir(dirname(pathOf(key))).catch(() => undefined);
       }),
     removeAbandoned: (before) =>
       guard('remove unfinished backups', async () => {

@@ -14,6 +14,10 @@ import { createSealer } from './sealed-stream.ts';
 /** Passes the content of one file in a backup to `onChunk` piece by piece, and awaits each call. */
 export type PartSource = (onChunk: (chunk: Uint8Array) => Promise<void>) => Promise<void>;
 
+export function whole(bytes: Uint8Array): PartSource {
+  return (onChunk) => onChunk(bytes);
+}
+
 export type PackedBackup = {
   /** The encrypted backup as a stream. Fails if a file for its archive cannot be read or does not match the manifest. */
   readonly body: Readable;

@@ -53,8 +53,16 @@ export async function readBackup(request: ReadRequest): Promise<ReadBackup> {
         break;
     }
   }
+  return convertContents({ manifest: written, revisions, secrets }, { uid: header.cluster.uid, where });
+}
+
+/** Checks a backup's documents, and migrates those of an earlier release. */
+export function convertContents(
+  { manifest: written, revisions, secrets }: Readonly<Record<keyof ReadBackup, unknown>>,
+  { uid, where }: { readonly uid: string; readonly where: string },
+): ReadBackup {
   if (!Array.isArray(revisions)) throw new BackupDamagedError(where, "the backup's list of revisions has an unknown format");
-  const ownRevisions = new Map([[header.cluster.uid, objectsOf(revisions)]]);
+  const ownRevisions = new Map([[uid, objectsOf(revisions)]]);
   return {
     manifest: requireKnown(fromStored('backupManifest', written, ownRevisions), { where, part: 'manifest' }),
     revisions: revisions.map((revision) => requireKnown(fromStored('revision', revision), { where, part: 'list of revisions' })),

@@ -62,13 +62,7 @@ type RestoreRequest = {
  */
 export async function restoreThrowaway(request: RestoreRequest): Promise<RestoredSnapshot> {
   const { tools, expected, where, signal } = request;
-  for (const tool of [tools.etcd, tools.etcdctl, tools.etcdutl]) {
-    if (!existsSync(tool)) {
-      throw new EtcdToolsMissingError(
-        `${tool} is not installed on this host, so the backup cannot be restored into etcd ${expected.version}. Nothing was changed. Run: slipway setup --only tools --kubernetes-version ${request.kubernetesVersion}`,
-      );
-    }
-  }
+  requireEtcd(tools, { ...request, ...expected });
   try {
     return await restoreAndServe(request);
   } catch (error) {
@@ -77,11 +71,19 @@ export async function restoreThrowaway(request: RestoreRequest): Promise<Restore
   }
 }
 
+/** @throws EtcdToolsMissingError */
+export function requireEtcd(tools: EtcdTools, { version, kubernetesVersion }: Record<'version' | 'kubernetesVersion', string>): void {
+  const missing = [tools.etcd, tools.etcdctl, tools.etcdutl].find((tool) => !existsSync(tool));
+  if (missing === undefined) return;
+  throw new EtcdToolsMissingError(
+    `${missing} is not installed on this host, so the backup cannot be restored into etcd ${version}. Nothing was changed. Run: slipway setup --only tools --kubernetes-version ${kubernetesVersion}`,
+  );
+}
+
 async function restoreAndServe(request: RestoreRequest): Promise<RestoredSnapshot> {
   const { expected, where } = request;
   const startedAt = performance.now();
-  const status = statusSchema.parse(JSON.parse(await etcdutl(request, 'status', snapshotFile, '-w', 'json')));
-  const hash = status.hash.toString(16).padStart(8, '0');
+  const { hash, ...status } = await readStatus(request);
   if (hash !== expected.hash || status.revision !== expected.revision) {
     throw new BackupDamagedError(
       where,
@@ -96,17 +98,34 @@ async function restoreAndServe(request: RestoreRequest): Promise<RestoredSnapsho
   return {
     etcdVersion: version,
     revision: header.revision,
-    totalKeys: status.totalKey,
+    totalKeys: status.totalKeys,
     restoredInMs: Math.round(performance.now() - startedAt),
   };
 }
 
 type EtcdRequest = Pick<RestoreRequest, 'scratch' | 'tools' | 'where' | 'signal'>;
 
-/** Restores the snapshot and starts etcd on it. Returns its status once it answers at `etcdSocket`. */
-export async function startEtcd(request: EtcdRequest, flags: readonly string[] = []) {
-  const { scratch, tools } = request;
-  await etcdutl(request, 'restore', snapshotFile, ...member);
+async function readStatus(request: EtcdRequest): Promise<Pick<SnapshotFacts, 'revision' | 'hash' | 'totalKeys'>> {
+  const { revision, hash, totalKey } = statusSchema.parse(JSON.parse(await etcdutl(request, 'status', snapshotFile, '-w', 'json')));
+  return { revision, hash: hash.toString(16).padStart(8, '0'), totalKeys: totalKey };
+}
+
+/** Writes the temporary etcd's data to the `snapshotFile`. */
+export async function saveSnapshot(request: EtcdRequest): ReturnType<typeof readStatus> {
+  await etcdctl(request, 'snapshot', 'save', snapshotFile);
+  return readStatus(request);
+}
+
+/** Restores the snapshot, with its revision raised by `bump`, and starts etcd on it. Returns its status once it answers at `etcdSocket`. */
+export async function startEtcd(request: EtcdRequest & { readonly bump?: number }, flags: readonly string[] = []) {
+  const { scratch, tools, bump } = request;
+  await etcdutl(
+    request,
+    'restore',
+    snapshotFile,
+    ...member,
+    ...(bump === undefined ? [] : [`--bump-revision=${bump}`, '--mark-compacted']),
+  );
   await rm(join(scratch.folder, snapshotFile), { force: true });
   const etcd = await scratch.start('etcd', [tools.etcd, ...flags, ...member, ...serving]);
   const ask = async (signal: AbortSignal) => {

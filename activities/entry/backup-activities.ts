@@ -9,13 +9,13 @@ import { type SnapshotCandidate, chooseSurvivors } from '../../domain/backup/sur
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { backupKeyOf, toListed } from '../backup/backup-catalog.ts';
-import { collectContents } from '../backup/collect-contents.ts';
+import { collectState, encodeContents } from '../backup/collect-contents.ts';
 import { collectHosts } from '../backup/collect-hosts.ts';
 import { collectPools } from '../backup/collect-pools.ts';
 import { NoSnapshotMemberError } from '../backup/errors.ts';
 import { inspectMembers } from '../backup/inspect-members.ts';
 import { decodeHeader, HEADER_LIMIT_BYTES } from '../backup/object-header.ts';
-import { packBackup, type PackedBackup, type PartSource } from '../backup/pack-backup.ts';
+import { packBackup, type PackedBackup, type PartSource, whole } from '../backup/pack-backup.ts';
 import { askServing } from '../etcd/ask-serving.ts';
 import type { Inventory } from '../hosts/inventory.ts';
 import { cancellationSignal, currentAttempt, reportProgress, reportOutput } from '../runtime/progress.ts';
@@ -47,16 +47,14 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
   };
   const pack = async (task: UploadTask): Promise<PackedBackup> => {
     const { id, createdAt, taken, origin } = task;
-    const contents = await collectContents({
+    const state = await collectState({
       records,
       secrets,
       hosts: await collectHosts(deps.inventory, task.cluster),
       poolsOf: (record) => collectPools(deps, record),
       uid: task.cluster.uid,
-      id,
-      createdAt,
-      taken,
     });
+    const contents = encodeContents(state, { id, createdAt, taken });
     const { manifest } = contents;
     const { formatVersion, cluster, kubernetesVersion, etcd } = manifest;
     const header = { formatVersion, id, origin, cluster, createdAt, kubernetesVersion, etcd, writtenBy: workerVersion };
@@ -151,10 +149,6 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
     }
     return toListed(decodeHeader(beginning, key).header, object.bytes);
   }
-}
-
-function whole(bytes: Uint8Array): PartSource {
-  return (onChunk) => onChunk(bytes);
 }
 
 function megabytes(bytes: number): string {

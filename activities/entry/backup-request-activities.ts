@@ -6,7 +6,7 @@ import type { BackupFacts } from '../../domain/backup/backup-health.ts';
 import type { BackupKeyView, BackupList, ListedBackup, VerifiedBackup } from '../../domain/backup/backup-view.ts';
 import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
 import { type BackupSource, backupSourceOf } from '../../domain/steps/backup-source.ts';
-import { findNewest } from '../../domain/backup/newest-backup.ts';
+import { countsAsNewest, findNewest } from '../../domain/backup/newest-backup.ts';
 import { backupsToRemove } from '../../domain/backup/retention.ts';
 import { findLosses } from '../../domain/loss/find-losses.ts';
 import { namesOf } from '../../domain/loss/loss.ts';
@@ -21,6 +21,11 @@ import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { AdmissionRefusedError, ClusterNotFoundError } from '../runtime/request-errors.ts';
 import type { Services } from '../services/services.ts';
 import { findManaged } from '../temporal/find-managed.ts';
+import { findLatest, findSpans } from '../../domain/backup/changes/coverage.ts';
+import { keepChanges } from '../../domain/backup/changes/keep-changes.ts';
+import { checkChanges } from '../changes/check-changes.ts';
+import type { LogDeps } from '../changes/read-log.ts';
+import { listPieces, listRecent, removePieces, usable } from '../changes/stored-pieces.ts';
 
 /** Age after which an incomplete upload counts as abandoned, because the worker that wrote it must have died. */
 const abandonedMs = 24 * 3_600_000;
@@ -39,9 +44,11 @@ export function createBackupRequestActivities(
     box,
     now,
     records,
-  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'retired' | 'schedules' | 'drills' | 'copies' | 'box' | 'now'> & {
-    readonly records: Pick<Services['records'], 'findByName'>;
-  },
+    recorders,
+  }: LogDeps &
+    Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'retired' | 'schedules' | 'drills' | 'copies' | 'box' | 'now'> & {
+      readonly records: Pick<Services['records'], 'findByName'>;
+    },
   etcdTools: (kubernetesVersion: string) => Promise<EtcdTools>,
 ) {
   /**
@@ -58,6 +65,13 @@ export function createBackupRequestActivities(
   const removeBackup = async (key: string, signal: AbortSignal): Promise<void> => {
     await destination.delete(key, signal);
     await destination.delete(damageKeyOf(key), signal);
+  };
+  const observeRecording = async (newest: ListedBackup): Promise<Pick<BackupFacts, 'recording'>> => {
+    const { cluster, createdAt } = newest;
+    const { open, problem } = await recorders.observe(cluster.name);
+    const pieces = [...usable(await listRecent({ destination, signal: cancellationSignal() }, cluster, createdAt, now())), ...open];
+    if (pieces.length === 0 && problem === undefined) return {};
+    return { recording: { lossMs: Math.max(0, now() - findLatest(newest, pieces).until), ...defined({ problem }) } };
   };
 
   return {
@@ -78,10 +92,13 @@ export function createBackupRequestActivities(
     },
 
     async listBackups(request: { cluster: string }): Promise<BackupList> {
-      const list = await catalog.list({ name: request.cluster }, cancellationSignal());
+      const [cluster, signal, { open }] = [{ name: request.cluster }, cancellationSignal(), await recorders.observe(request.cluster)];
+      const [list, pieces] = await Promise.all([catalog.list(cluster, signal), listPieces({ destination, signal }, cluster)]);
+      const spans = findSpans(list.backups, [...usable(pieces), ...open]);
       const uid = (await uidOf(request.cluster)) ?? list.backups[0]?.cluster.uid;
       return {
         ...list,
+        ...(spans.length > 0 && { spans }),
         backups: list.backups.map((backup) => (backup.cluster.uid === uid ? backup : { ...backup, ofFormerCluster: true })),
       };
     },
@@ -113,6 +130,7 @@ export function createBackupRequestActivities(
         return {
           ...common,
           ...(await observeOwnHost({ destination, copies }, uid, machines)),
+          ...(newest && (await observeRecording(newest))),
           count: good.length,
           ...(damaged.length === 0 ? {} : { damaged }),
           ...(newest === undefined
@@ -132,9 +150,15 @@ export function createBackupRequestActivities(
 
     /**
      * Verifies a backup, and sets or clears its damage mark. Decrypts it with the user's exported key file (`key`, encrypted by the CLI) if
-     * there is one, else with the keys in the store.
+     * there is one, else with the keys in the store. Also reads the changes up to the next snapshot, or with `allChanges` all that are kept.
      */
-    async verifyBackup(request: { cluster: string; id: string; restore: boolean; key?: string }): Promise<VerifiedBackup> {
+    async verifyBackup(request: {
+      cluster: string;
+      id: string;
+      restore: boolean;
+      key?: string;
+      allChanges?: true;
+    }): Promise<VerifiedBackup> {
       const { cluster, id, restore } = request;
       const signal = cancellationSignal();
       const { key: backupKey, backup } = await catalog.find(cluster, id, signal);
@@ -151,12 +175,26 @@ export function createBackupRequestActivities(
       });
       if (backup.damaged !== undefined) await destination.delete(damageKeyOf(backupKey), signal);
       const uid = await uidOf(cluster);
-      return uid === undefined || uid === backup.cluster.uid ? verified : { ...verified, ofFormerCluster: true };
+      const next = (await catalog.list(backup.cluster, signal)).backups.findLast(
+        (each) => each.createdAt > backup.createdAt && countsAsNewest(each),
+      );
+      const within = request.allChanges ? undefined : { since: backup.createdAt, until: next?.createdAt ?? Infinity };
+      const changes = await checkChanges(
+        { catalog, destination, recorders, now },
+        { cluster: backup.cluster, keys: given, signal },
+        within,
+      );
+      return { ...verified, ...defined({ changes }), ...(uid !== undefined && uid !== backup.cluster.uid && { ofFormerCluster: true }) };
     },
 
     async deleteBackup(request: { cluster: string; id: string }): Promise<void> {
-      const { key } = await catalog.find(request.cluster, request.id, cancellationSignal());
-      await removeBackup(key, cancellationSignal());
+      const access = { destination, signal: cancellationSignal() };
+      const { key, backup } = await catalog.find(request.cluster, request.id, access.signal);
+      const { backups, unreadable } = await catalog.list(backup.cluster, access.signal);
+      // The changes go first, because nothing would remove them once a deleted cluster's last backup is gone.
+      if (backups.length + unreadable.length === 1) await removePieces(access, await listPieces(access, backup.cluster));
+      await removeBackup(key, access.signal);
+      recorders.lookAgain(backup.cluster.uid);
     },
 
     /** Returns a backup's file path or download URL, encrypted for the CLI because anyone with the URL can download the backup. */
@@ -175,13 +213,15 @@ export function createBackupRequestActivities(
       const signal = cancellationSignal();
       const { backups } = await catalog.list(request.cluster, signal);
       const expired = backupsToRemove(backups, request.keep, now()).map(({ id }) => id);
-      const needed = namesOf(findLosses({ action: 'remove backups', backups, ids: expired }));
+      const changes = keepChanges(backups, await listPieces({ destination, signal }, request.cluster), now());
+      const needed = [...changes.needed, ...namesOf(findLosses({ action: 'remove backups', backups, ids: expired }))];
       const remove = expired.filter((id) => !needed.includes(id));
       for (const id of remove) {
         reportProgress({ phase: `removing backup ${id}` });
         const { key } = await catalog.find(request.cluster.name, id, signal);
         await removeBackup(key, signal);
       }
+      await removePieces({ destination, signal }, changes.expired);
       // Removing incomplete uploads needs extra permissions and only frees space, so a failure is only logged.
       await destination.removeAbandoned(now() - abandonedMs, signal).catch((error: unknown) => {
         signal.throwIfAborted();

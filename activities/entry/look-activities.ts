@@ -10,17 +10,21 @@ import type { ApiClients } from '../kubernetes/api-client.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { subjectName } from '../../domain/state/client-identity.ts';
 import { ClusterNotFoundError } from '../runtime/request-errors.ts';
-import type { OpenBackup, BackupLookRequest } from '../../domain/backup/look.ts';
-import type { ReadReport } from '../../domain/backup/objects/api-resource.ts';
+import type { BackupLook, BackupLookRequest, LookReport, OpenBackup } from '../../domain/backup/look.ts';
 import type { Services } from '../services/services.ts';
 import { type ServingDeps, serveBackup } from '../backup-server/serve-backup.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { diffObjects } from '../backup-server/diff-objects.ts';
-import { exportObjects } from '../backup-server/export-objects.ts';
+import { exportObjects, type Reading } from '../backup-server/export-objects.ts';
 import { ignoreAway, toNamedCluster, withRoutes } from '../runtime/placement.ts';
+import { listChanges, TooManyObjectsError } from '../backup-server/list-changes.ts';
+import { unsealKeys } from '../backup/backup-key.ts';
+import { type Moment, MomentNotCoveredError, reachMoment } from '../changes/reach-moment.ts';
+import { type LogDeps, readLog } from '../changes/read-log.ts';
 
 type Deps = ServingDeps &
+  LogDeps &
   Pick<Services, 'now' | 'kubeconfigs' | 'findRequester'> & {
     readonly records: Pick<Services['records'], 'findByName' | 'listByName' | 'appendJournal'>;
     readonly apiClients: (access: ApiAccess) => Promise<Pick<ApiClients, 'config'>>;
@@ -32,10 +36,6 @@ type Task = BackupLookRequest & { readonly workflowId: string };
 
 /** The compressed answer passes through a workflow's history, which Temporal limits to 50 MB. */
 const limits = { pageBytes: 256 * 1024, pages: 64 };
-
-class TooManyObjectsError extends Error {
-  override readonly name = 'TooManyObjectsError';
-}
 
 export function createLookActivities(deps: Deps) {
   const { records, kubeconfigs, now } = deps;
@@ -51,7 +51,10 @@ export function createLookActivities(deps: Deps) {
   };
 
   /** Another installation's cluster has no history here. */
-  const noteInHistory = async ({ name, uid }: ClusterIdentity, { workflowId, id, look, actor, reason = '' }: Task): Promise<void> => {
+  const noteInHistory = async (
+    { name, uid }: Pick<ClusterIdentity, 'name' | 'uid'>,
+    { workflowId, id, look, actor, reason = '' }: Task,
+  ): Promise<void> => {
     if (!(await records.listByName(name)).some((known) => known.uid === uid)) return;
     const operation = `${name}-${look.verb}-${workflowId.slice(-8)}`;
     const what = { kind: 'command', operation, subject: `backup/${id}`, action: `backup ${look.verb}`, outcome: 'done' } as const;
@@ -69,20 +72,62 @@ export function createLookActivities(deps: Deps) {
     };
   };
 
+  const openLog = async ({ cluster: name, key }: Task, until: number) =>
+    readLog(
+      deps,
+      { name },
+      { until, keys: key === undefined ? await deps.keys.list() : unsealKeys(deps.box, key), signal: cancellationSignal() },
+    );
+
+  const findMoment = async (task: Task, at: number): Promise<Moment> => {
+    reportProgress({ phase: 'reading the recorded changes' });
+    const { reader, ...log } = await openLog(task, at);
+    return reachMoment(reader, { ...log, cluster: task.cluster, at });
+  };
+
+  const findChanges = async (task: Task, { span, selection }: Extract<BackupLook, { verb: 'changes' }>, write: Reading['write']) => {
+    const log = await openLog(task, span.until);
+    if (log.pieces.length === 0) {
+      throw new MomentNotCoveredError(
+        `cluster ${task.cluster} has no recorded changes. They are recorded while backups are scheduled. Run: slipway backup schedule cluster/${task.cluster}`,
+      );
+    }
+    await noteInHistory(log.pieces.reduce((a, b) => (a.until > b.until ? a : b)).cluster, task);
+    return listChanges({
+      ...log,
+      span,
+      selection,
+      write,
+      serve: (moment, use) => serveBackup(deps, { ...task, id: moment.backup.id, moment }, use),
+    });
+  };
+
   const activities = {
-    /** Opens, exports or compares a backup. The answer goes to the workflow in pages that only the CLI can read. */
-    async lookIntoBackup(task: Task): Promise<ReadReport> {
+    /** Opens, exports or compares a backup, or lists changes. The answer goes to the workflow in pages that only the CLI can read. */
+    async lookIntoBackup(task: Task): Promise<LookReport> {
       const { look } = task;
       const { write, end } = createPages((index, page) => deps.sendPage(task.workflowId, index, seal(task.recipient, page, 'backup-look')));
-      return serveBackup(deps, task, async (served, { cluster }) => {
+      const conclude = async ({ notes = [], ...report }: LookReport): Promise<LookReport> => {
+        await end();
+        return { ...report, notes: notes.length > 200 ? [...notes.slice(0, 200), `and ${notes.length - 200} more notes`] : notes };
+      };
+      if (look.verb === 'changes') return conclude(await findChanges(task, look, write));
+      const moment = task.at === undefined ? undefined : await findMoment(task, task.at);
+      const found = moment && { reached: { at: moment.at, revision: moment.revision, backup: moment.backup.id }, notes: moment.notes };
+      return serveBackup(deps, { ...task, ...(moment && { id: moment.backup.id, moment }) }, async (served, { cluster }) => {
         await noteInHistory(cluster, task);
         if (look.verb !== 'open') {
           const reading = { served, selection: look.selection, connect: () => connect(cluster), write };
           const { notes = [], ...report } = await (look.verb === 'export' ? exportObjects(reading) : diffObjects(reading));
-          await end();
-          return { ...report, notes: notes.length > 200 ? [...notes.slice(0, 200), `and ${notes.length - 200} more notes`] : notes };
+          return conclude({ ...report, ...found, notes: [...(found?.notes ?? []), ...notes] });
         }
-        const opened: OpenBackup = { kubeconfig: served.kubeconfig, host: hostname(), port: served.port, until: now() + look.ttlMs };
+        const opened: OpenBackup = {
+          ...found,
+          kubeconfig: served.kubeconfig,
+          host: hostname(),
+          port: served.port,
+          until: now() + look.ttlMs,
+        };
         await using kubeconfig = await recordKubeconfig(cluster, task, opened.until);
         await write(JSON.stringify(opened));
         await end();

@@ -17,7 +17,7 @@ import { findNewestKeys } from '../keys/newest-keys.ts';
 import { bundlePki } from '../pki/key-ring.ts';
 import { findAnnounced, withEndpoint } from '../recovery/new-endpoint.ts';
 import { withoutEndedAccess } from '../recovery/without-ended-access.ts';
-import { checkedBackup, readWholeBackup, type BackupCheck } from './recovery-request-activities.ts';
+import { checkedBackup, readWholeBackup, type BackupCheck, type BackupCheckDeps } from './recovery-request-activities.ts';
 import { checkImages } from './request-activities.ts';
 import { replaceReferences } from './seed-activities.ts';
 import type { Services } from '../services/services.ts';
@@ -64,7 +64,7 @@ type SeededCluster = {
 };
 
 /** Checks and stores what a new cluster needs to start from another cluster's backup. */
-export function createRecoverOntoActivities(deps: Services & SeedDeps & { readonly inventory: Inventory }) {
+export function createRecoverOntoActivities(deps: Services & SeedDeps & BackupCheckDeps & { readonly inventory: Inventory }) {
   const { catalog, clusters, records, secrets, provider, installation, host } = deps;
 
   /**

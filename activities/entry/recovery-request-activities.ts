@@ -7,20 +7,37 @@ import { isBackupId } from '../../domain/backup/backup-id.ts';
 import { mayHaveJoined } from '../../domain/state/machine.ts';
 import { backupIdOf } from '../backup/backup-catalog.ts';
 import { unsealKeys } from '../backup/backup-key.ts';
-import { BackupKeyError, BackupNotFoundError, OnlyFormerBackupError } from '../backup/errors.ts';
+import {
+  BackupDamagedError,
+  BackupKeyError,
+  BackupNotFoundError,
+  BackupTruncatedError,
+  BackupVersionError,
+  OnlyFormerBackupError,
+} from '../backup/errors.ts';
 import { readBackup, type ReadBackup, specificationToRestore } from '../backup/read-backup.ts';
 import { findNewestKeys, type KeyDeps, type KeyRequest, storeSettledKeys } from '../keys/newest-keys.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { type EndedAccessDeps, withoutEndedAccess } from '../recovery/without-ended-access.ts';
 import type { Services } from '../services/services.ts';
+import { describeDateTime } from '../../api/validation/dates.ts';
+import { type Moment, reachLatest, reachMoment } from '../changes/reach-moment.ts';
+import { type LogDeps, readLog } from '../changes/read-log.ts';
+import { type SaveDeps, saveMoment } from '../changes/save-moment.ts';
+import { reworded } from '../runtime/final-error.ts';
 
-type BackupCheckDeps = Pick<Services, 'catalog' | 'keys' | 'box'>;
+export type BackupCheckDeps = LogDeps & SaveDeps & Pick<Services, 'keys' | 'retired' | 'box'>;
+
+/** `reached` is set if recorded changes were applied to the chosen snapshot. */
+type WholeBackup = ReadBackup & Pick<CheckedBackup, 'reached' | 'unusedChanges'>;
 
 /** Selects the backup to read. `key` is the user's exported backup key file, encrypted by the CLI. */
 export type BackupCheck = {
   readonly cluster: string;
   readonly uid?: string;
   readonly id?: string;
+  /** In place of an ID: a moment in epoch milliseconds, or the latest that was recorded. Undefined: the newest snapshot alone. */
+  readonly at?: number | 'latest';
   readonly key?: string;
   readonly actor?: string;
   /** True if an older backup may stand in for one whose key is missing. A recovery would lose more writes by that, so its user must choose. */
@@ -32,9 +49,9 @@ export type BackupCheck = {
  * Imports the user's key file only after a successful read, because future backups may be encrypted with an imported key.
  * @throws the errors of openBackup, and BackupNotFoundError
  */
-export async function readWholeBackup({ catalog, keys, box }: BackupCheckDeps, request: BackupCheck): Promise<ReadBackup> {
-  const signal = cancellationSignal();
-  const { cluster, uid, key, actor = '' } = request;
+export async function readWholeBackup(deps: BackupCheckDeps, request: BackupCheck): Promise<WholeBackup> {
+  const [{ catalog, keys, box }, signal] = [deps, cancellationSignal()];
+  const { cluster, uid, key, at, actor = '' } = request;
   const given = key === undefined ? [] : unsealKeys(box, key);
   const known = [...(await keys.list()), ...given];
   const owner = { name: cluster, ...defined({ uid }) };
@@ -54,23 +71,59 @@ export async function readWholeBackup({ catalog, keys, box }: BackupCheckDeps, r
       ? new BackupNotFoundError(undefined, cluster, location, others)
       : new OnlyFormerBackupError(cluster, former.id);
   };
-  const id = request.id ?? (await newestId());
+  const findMoment = async (): Promise<Moment | undefined> => {
+    if (at === undefined) return undefined;
+    reportProgress({ phase: 'reading the recorded changes' });
+    const { reader, backups, pieces } = await readLog(deps, owner, { until: at === 'latest' ? Infinity : at, keys: known, signal });
+    if (at !== 'latest') return reachMoment(reader, { cluster, at, backups, pieces });
+    const { backup } = await catalog.find(cluster, await newestId(), signal);
+    const own = pieces.filter((piece) => piece.cluster.uid === backup.cluster.uid);
+    return own.length === 0 ? undefined : reachLatest(reader, backup, own);
+  };
+  const recipient = () =>
+    keys
+      .import(given, actor)
+      .then(() => deps.retired.exchange())
+      .then(() => keys.ensureCurrent());
+  const moment = await findMoment();
+  if (moment !== undefined) reportProgress({ phase: `applying the recorded changes to backup ${moment.backup.id}` });
+  const saved = moment && (await saveMoment(deps, moment, { keys: known, recipient }, signal).catch(offerSnapshot(moment)));
+  const id = saved ?? request.id ?? (await newestId());
   reportProgress({ phase: `reading and checking backup ${id}` });
-  const read = await readBackup(await catalog.open({ ...owner, id }, known, signal));
+  const read = await readBackup(await catalog.open({ ...owner, id }, [...known, ...(await keys.list())], signal));
   await keys.import(given, actor);
-  return read;
+  if (moment === undefined) return read;
+  return {
+    ...read,
+    reached: { at: moment.at, revision: moment.revision, backup: moment.backup.id },
+    ...withoutEmpty({ unusedChanges: moment.notes }),
+  };
 }
 
-export function checkedBackup(read: ReadBackup): CheckedBackup {
+/** If the worker's host or the destination fails, the snapshot alone can still be restored. It loses more, so the user must choose it. */
+function offerSnapshot({ backup: { id, createdAt } }: Moment) {
+  return (error: unknown): never => {
+    const isOfBackup = [BackupDamagedError, BackupTruncatedError, BackupKeyError, BackupVersionError].some((type) => error instanceof type);
+    if (isOfBackup || !(error instanceof Error) || cancellationSignal().aborted) throw error;
+    const instead = `To go without them, and lose what was written after ${describeDateTime(createdAt)}, use --backup ${id}`;
+    throw reworded(error, `the recorded changes could not be applied: ${error.message}\n${instead}`);
+  };
+}
+
+export function checkedBackup(read: WholeBackup): CheckedBackup {
   const {
     manifest,
+    reached,
+    unusedChanges,
     secrets: { pools },
   } = read;
   const { id, createdAt, kubernetesVersion, etcd, cluster, machines } = manifest;
   const beforeAddons = machines.every(({ phase }) => phase !== 'Running');
   return {
     id,
-    createdAt,
+    // The snapshot itself serves a later moment if nothing was written in between.
+    createdAt: reached?.at ?? createdAt,
+    ...defined({ reached, unusedChanges }),
     kubernetesVersion,
     desired: specificationToRestore(read),
     nodes: Object.fromEntries(machines.filter(mayHaveJoined).map(({ name, version }) => [name, version])),
@@ -92,7 +145,7 @@ export function createRecoveryRequestActivities(deps: BackupCheckDeps & EndedAcc
       const found = await findNewestKeys(deps, { cluster: intact.cluster, id: intact.id, purpose: 'in place' }, cancellationSignal());
       // Only a managed cluster is asked for by its UID. Its rotation may go on until the recovery begins.
       const checked = request.uid !== undefined && found.isStored ? intact : { ...intact, keys: found.keys };
-      if (request.id !== undefined) return checked;
+      if (request.id !== undefined || typeof request.at === 'number') return checked;
       const { backups, unreadable } = await deps.catalog.list({ name: request.cluster, uid: checked.cluster.uid }, cancellationSignal());
       const skipped = backups
         .filter((backup) => backup.damaged !== undefined || (request.mayBeOlder === true && countsAsNewest(backup)))

@@ -47,12 +47,20 @@ export async function* listPath<Item>(api: Api, path: string, query: Readonly<Re
 
 const pathOf = (apiVersion: string): string => (apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`);
 
+const listOf = ({ apiVersion, plural }: ApiResource, namespace: string | undefined): string =>
+  [pathOf(apiVersion), ...(namespace === undefined ? [] : ['namespaces', encodeURIComponent(namespace)]), plural].join('/');
+
 export async function* listObjects(api: Api, resource: ApiResource, selection: ObjectSelection = {}): AsyncGenerator<StoredObject> {
-  const { apiVersion, kind, plural } = resource;
+  const { apiVersion, kind } = resource;
   const { namespace, query } = narrowList(resource, selection);
-  const path = [pathOf(apiVersion), ...(namespace === undefined ? [] : ['namespaces', encodeURIComponent(namespace)]), plural].join('/');
   // The API server omits apiVersion and kind in the items of built-in kinds.
-  for await (const item of listPath<Pick<StoredObject, 'metadata'>>(api, path, query)) yield { apiVersion, kind, ...item };
+  for await (const item of listPath<Pick<StoredObject, 'metadata'>>(api, listOf(resource, namespace), query)) {
+    yield { apiVersion, kind, ...item };
+  }
+}
+
+export async function readObject(api: Api, resource: ApiResource, { namespace, name }: StoredObject['metadata']): Promise<StoredObject> {
+  return JSON.parse(await readPath(api, `${listOf(resource, namespace)}/${encodeURIComponent(name)}`));
 }
 
 /** Lists the resources that the server stores in etcd, each in one version. `aggregated` has the groups that other servers keep. */

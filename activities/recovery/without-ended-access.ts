@@ -28,10 +28,10 @@ type Specification = {
  * Returns a backup whose specification lacks the grants, ClusterLogin and users that the cluster's newest known manifest no longer has, so
  * that a recovery lets nobody back in. `ended` says what was taken out.
  */
-export async function withoutEndedAccess(
+export async function withoutEndedAccess<Read extends ReadBackup>(
   deps: EndedAccessDeps,
-  read: ReadBackup,
-): Promise<ReadBackup & { readonly ended?: readonly string[] }> {
+  read: Read,
+): Promise<Read & { readonly ended?: readonly string[] }> {
   const own = specificationOf(read);
   const { oidc: login, resourceSets: sets = [], ...rest } = own.desired;
   const grants = await grantsOf(sets, own.reveal);

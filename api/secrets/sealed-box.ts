@@ -73,6 +73,12 @@ export function seal(publicKey: string, plain: Uint8Array | string, context: str
   return Buffer.concat([header, cipher.getAuthTag(), ciphertext]).toString('base64');
 }
 
+/** Returns the ID of the key that opens a box, in hexadecimal. Undefined: the bytes are no box. */
+export function addresseeOf(box: Buffer): string | undefined {
+  const isBox = box.length >= HEADER_BYTES && box.subarray(0, MAGIC.length).equals(MAGIC);
+  return isBox ? box.toString('hex', MAGIC.length, MAGIC.length + RECIPIENT_ID_BYTES) : undefined;
+}
+
 /**
  * Decrypts a box that `seal` made for this key and context.
  * @throws SealedBoxError if it is not a box, was altered, or is for another key or context

@@ -1,9 +1,10 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { OpenFlags, SelectionFlags } from './look-into-backup.ts';
 import { type OutputFlags, outputOption } from '../output.ts';
-import { clusterArgument, durationArgument, reasonFlag } from '../flags.ts';
+import { atFlag, clusterArgument, durationArgument, reasonFlag } from '../flags.ts';
 import { longestOpenHours } from '../../domain/backup/look.ts';
 import { readSelector } from '../../api/label-selector.ts';
+import type { ChangesFlags } from './list-changes.ts';
 
 const load = () => import('./look-into-backup.ts');
 
@@ -22,17 +23,24 @@ export function registerLooking(command: Command): void {
     .argument(...clusterArgument)
     .argument('[id]', 'ID of the backup (default: all that are open)')
     .action(async (cluster: string, id: string | undefined) => (await load()).closeBackup(cluster, id));
-  onObjects(command.command('export'))
+  selecting(onBackup(command.command('export')))
     .summary("print a backup's objects for kubectl apply")
     .description('Prints objects of a backup, Secrets included, in an order and form that kubectl can apply.')
     .action(async (cluster: string, id: string | undefined, flags: SelectionFlags) => (await load()).exportBackup(cluster, id, flags));
-  onObjects(command.command('diff'))
+  selecting(onBackup(command.command('diff')))
     .summary('list what was deleted, changed and added since a backup')
     .description('Compares a backup with its cluster. Names objects and fields, but no values. Exits with 1 if they differ.')
     .addOption(outputOption())
     .action(async (cluster: string, id: string | undefined, flags: SelectionFlags & OutputFlags) =>
       (await load()).diffBackup(cluster, id, flags),
     );
+  selecting(withKey(command.command('changes')))
+    .summary('list when objects were created, changed and deleted')
+    .description('Lists the recorded changes of objects, oldest first, to find the moment for --at. Names fields, but no values.')
+    .option('--since <time>', 'only changes after this time: "2h", "12:00", "yesterday noon" (default: all that are kept)')
+    .option('--until <time>', 'only changes up to this time')
+    .addOption(outputOption())
+    .action(async (cluster: string, flags: ChangesFlags) => (await import('./list-changes.ts')).listChanges(cluster, flags));
   command
     .command('drill')
     .summary('read every object of the newest backup now')
@@ -41,16 +49,21 @@ export function registerLooking(command: Command): void {
     .action(async (cluster: string) => (await import('./drill-backup.ts')).drillBackup(cluster));
 }
 
-function onBackup(command: Command): Command {
+function withKey(command: Command): Command {
   return command
     .argument(...clusterArgument)
-    .argument('[id]', 'ID of the backup (default: the newest)')
     .option('--key <file>', "decrypt with this file from slipway backup key export, instead of the installation's own keys")
     .option(...reasonFlag);
 }
 
-function onObjects(command: Command): Command {
-  return onBackup(command)
+function onBackup(command: Command): Command {
+  return withKey(command)
+    .argument('[id]', 'ID of the backup (default: the newest)')
+    .option(...atFlag);
+}
+
+function selecting(command: Command): Command {
+  return command
     .option('-n, --namespace <name>', 'only this Namespace and what is in it', once)
     .option('--kind <kinds>', 'only these kinds, as kubectl names them: secret,deploy', kindsArgument)
     .option('--name <name>', 'only objects with this name', once)

@@ -9,18 +9,24 @@ import { formatBytes } from '../render/bytes.ts';
 import { renderColumns, renderFields } from '../render/table.ts';
 import { writeData, writeStory, writeWarning } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { wholeSeconds } from '../../domain/backup/changes/coverage.ts';
 
 export async function listBackups(cluster: string, output: OutputFormat): Promise<void> {
   const list = await withTemporal((session) => askBackups(session, 'listBackups', { cluster }));
+  const covered = wholeSeconds(list.spans ?? []);
   if (output === 'json' || output === 'yaml') {
+    const spans = covered.map(({ since, until }) => ({ since: isoTime(since), until: isoTime(until) }));
     await writeValue(
-      { kind: 'BackupList', cluster, location: list.location, items: list.backups.map(viewBackup), unreadable: list.unreadable },
+      { kind: 'BackupList', cluster, location: list.location, items: list.backups.map(viewBackup), unreadable: list.unreadable, spans },
       output,
     );
   } else if (output === 'name') {
     for (const { id } of list.backups) writeData(`backup/${id}`);
   } else {
     writeData(renderBackups(list, output === 'wide', Date.now()));
+    for (const { since, until } of covered.toReversed()) {
+      writeStory(`--at reaches any second from ${describeDateTime(since)} to ${describeDateTime(until)}`);
+    }
     writeStory(`stored in ${list.location}`);
   }
   for (const { key, reason } of list.unreadable) writeWarning(`${key}: ${reason}`);
@@ -47,9 +53,10 @@ export function renderBackups({ backups }: BackupList, wide: boolean, now: numbe
   });
 }
 
-function noteOf({ ofFormerCluster, cluster, beforeRecovery, survivor }: ListedBackup): string | undefined {
+function noteOf({ ofFormerCluster, cluster, beforeRecovery, moment, survivor }: ListedBackup): string | undefined {
   if (ofFormerCluster === true) return `of an earlier cluster (UID ${cluster.uid})`;
   if (beforeRecovery === true) return 'before a recovery';
+  if (moment !== undefined) return `a moment after ${moment.of}`;
   return survivor && `from a survivor${survivor.behind === undefined ? '' : `, behind ${survivor.behind}`}`;
 }
 

@@ -7,6 +7,7 @@ import { formatBytes } from '../render/bytes.ts';
 import { colorsFor, writeData, writeStory, writeWarning } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { readKeyFile, sealKey } from './key-file.ts';
+import { BackupUnusableError } from '../../client/errors.ts';
 
 export type VerifyFlags = OutputFlags & { readonly restore?: true; readonly key?: string };
 
@@ -17,7 +18,13 @@ export async function verifyBackup(cluster: string, id: string | undefined, flag
   const verified = await withTemporal(async (session) => {
     const backup = named ?? (await newestBackup(session, cluster));
     const sealed = key === undefined ? {} : { key: await sealKey(session, key) };
-    const input = { cluster, id: backup, restore: flags.restore === true, ...sealed };
+    const input = {
+      cluster,
+      id: backup,
+      restore: flags.restore === true,
+      ...sealed,
+      ...(named === undefined && { allChanges: true as const }),
+    };
     writeStory(`verifying backup ${backup} of cluster ${cluster}${flags.restore === true ? ', restoring it into a temporary etcd' : ''}`);
     return askBackups(session, 'verifyBackup', input);
   });
@@ -29,11 +36,18 @@ export async function verifyBackup(cluster: string, id: string | undefined, flag
   for (const reason of verified.obstacles ?? []) writeWarning(`cluster ${cluster} could not be recovered from it as it stands: ${reason}`);
   if (verified.notJudged !== undefined) writeWarning(`whether a recovery could finish is unknown: ${verified.notJudged}`);
   const ageMs = Date.now() - verified.createdAt;
-  if (flags.output === 'table') return writeData(renderVerified(verified, ageMs));
-  return writeValue({ kind: 'VerifiedBackup', ...verified, createdAt: isoTime(verified.createdAt), dataAgeMs: ageMs }, flags.output);
+  if (flags.output === 'table') writeData(renderVerified(verified, ageMs));
+  else await writeValue({ kind: 'VerifiedBackup', ...verified, createdAt: isoTime(verified.createdAt), dataAgeMs: ageMs }, flags.output);
+  const { faults = [] } = verified.changes ?? {};
+  if (faults.length === 0) return;
+  throw new BackupUnusableError({
+    what: faults.join('\n'),
+    unchanged: `backup ${verified.id} is intact, and only the moments from there to the next snapshot cannot be restored`,
+    next: [`slipway backup list cluster/${cluster}   (shows what is still covered)`],
+  });
 }
 
-function renderVerified({ id, bytes, parts, etcd, checkedInMs, restored }: VerifiedBackup, ageMs: number): string {
+function renderVerified({ id, bytes, parts, etcd, checkedInMs, restored, changes }: VerifiedBackup, ageMs: number): string {
   const good = colorsFor(process.stdout).green('✓');
   const lines = [
     `${good} backup ${id}: ${formatBytes(bytes)}, all checksums correct, in ${formatDuration(checkedInMs)}`,
@@ -45,6 +59,7 @@ function renderVerified({ id, bytes, parts, etcd, checkedInMs, restored }: Verif
       `${good} restored: etcd ${restored.etcdVersion} serves revision ${restored.revision} and ${restored.totalKeys} keys after ${formatDuration(restored.restoredInMs)}`,
     );
   }
-  lines.push(`A recovery from it would lose what was written in the last ${formatAge(ageMs)}.`);
+  if (changes?.faults.length === 0) lines.push(`${good} ${changes.changes} recorded changes in ${changes.pieces} pieces are intact`);
+  lines.push(`A recovery from it${changes === undefined ? '' : ' alone'} would lose what was written in the last ${formatAge(ageMs)}.`);
   return lines.join('\n');
 }

@@ -3,16 +3,18 @@ import { defined } from '../../api/defined.ts';
 import { checkEndpointHost } from '../../api/validation/hosts.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import type { EndpointChoice } from '../../domain/recovery/decide-endpoint.ts';
-import { addFollowFlags, reasonFlag, collectArgument, endpointArgument, refuseFlags } from '../flags.ts';
+import { addFollowFlags, atFlag, reasonFlag, collectArgument, endpointArgument, refuseFlags } from '../flags.ts';
 import { planOutputOption } from '../output.ts';
 import { recoverCluster, type RecoverFlags } from '../recover/recover-cluster.ts';
 import { recoverOnto } from '../recover/recover-onto.ts';
+import { requireAt } from '../backup/moment-argument.ts';
 
 export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Restores a cluster from a backup, in place: the control planes that answer get the snapshot, and endpoint and keys stay.\n' +
-        'Use it after a lost quorum, corrupted data or a mistake. Everything written after the backup is lost; the command lists that and asks.\n' +
+        'Use it after a lost quorum, corrupted data or a mistake. Everything written after that is lost; the command lists it and asks.\n' +
+        'With scheduled backups it goes to the latest recorded moment, or to the one that --at names.\n' +
         'After `host add` has given control planes new addresses, it moves the cluster there, and loses nothing.\n' +
         'If Temporal and the store have lost the cluster too, the backup and --key are enough.\n' +
         "With --from, creates a new cluster from another cluster's backup, with new Machines.",
@@ -20,8 +22,9 @@ export function register(command: Command): void {
     .argument('<cluster>', 'cluster/NAME', clusterArgument)
     .option(
       '--backup <id>',
-      'ID of the backup to restore, or "newest" (the default), which may be a survivor\'s data if etcd has no majority',
+      'restore this backup without the changes after it: an ID, or "newest", which may be a survivor\'s data if etcd has no majority',
     )
+    .option(...atFlag)
     .option(
       '--from <cluster|backup>',
       "create a new cluster from a backup: give its ID, or cluster/OLD for that cluster's newest (--backup picks another)",
@@ -50,15 +53,17 @@ export function register(command: Command): void {
     .action(run);
 }
 
-type Flags = RecoverFlags & {
+type Flags = Omit<RecoverFlags, 'at'> & {
+  readonly at?: string;
   readonly from?: string;
   readonly allowClone?: true;
   readonly controlPlaneEndpoint?: EndpointChoice;
   readonly loadBalancerHost?: readonly string[];
 };
 
-function run(name: string, given: Flags): Promise<void> {
-  const { from, controlPlaneEndpoint, loadBalancerHost, ...flags } = given;
+async function run(name: string, given: Flags): Promise<void> {
+  const { from, controlPlaneEndpoint, loadBalancerHost, at: _at, ...rest } = given;
+  const flags = { ...rest, ...defined({ at: await requireAt(given, from !== undefined && isBackupId(from) ? from : rest.backup) }) };
   if (controlPlaneEndpoint === undefined) refuseFlags(given, ['loadBalancerHost'], 'needs --control-plane-endpoint');
   if (from === undefined) {
     refuseFlags(given, ['allowClone', 'loadBalancerHost'], 'needs --from, which creates a new cluster');

@@ -25,7 +25,7 @@ import type { PlanOutputFlags } from '../output.ts';
 import { formatAge, formatDuration } from '../render/age.ts';
 import { renderPlanNotes, warning } from '../render/plan.ts';
 import { untilDetached } from '../signals.ts';
-import { colorsFor, writeStory } from '../terminal.ts';
+import { colorsFor, writeStory, writeWarning } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { adviseAdoption } from './advise-adoption.ts';
 import { backUpSurvivor, showWayBack, warnOfGaps } from './present-backup.ts';
@@ -34,11 +34,16 @@ import type { Caller } from '../../domain/commands/command.ts';
 import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
 import { askInventory } from '../../client/hosts/ask-inventory.ts';
 import { hasMoved } from '../../domain/recovery/moved-hosts.ts';
+import { describeDateTime } from '../../api/validation/dates.ts';
+import { describeReached } from '../../domain/backup/look.ts';
+import { apiAnswers } from '../../domain/recovery/safety-backup.ts';
 
 export type RecoverFlags = FollowFlags &
   DataLossFlags &
   PlanOutputFlags & {
     readonly backup?: string;
+    /** The moment to go back to, in epoch milliseconds. */
+    readonly at?: number;
     readonly key?: string;
     readonly yes?: true;
     readonly skipBackup?: true;
@@ -79,6 +84,11 @@ function backupIdOf({ backup }: RecoverFlags): string | undefined {
   return backup === 'newest' ? undefined : backup;
 }
 
+/** Returns the moment that is wanted; undefined for a snapshot alone. */
+export function momentOf({ backup, at }: Pick<RecoverFlags, 'backup' | 'at'>): number | 'latest' | undefined {
+  return at ?? (backup === undefined ? 'latest' : undefined);
+}
+
 /** The cluster to recover, its state if it is managed, and the content of the file that --key names. */
 export type Wanted = { readonly name: string; readonly state: ClusterState | undefined; readonly key: string | undefined };
 
@@ -105,11 +115,15 @@ async function beginManaged(
   flags: RecoverFlags,
 ): Promise<string | undefined> {
   const { name, state } = wanted;
-  if (backupIdOf(flags) === undefined && (await isMoving(session, state, flags))) return beginMove(session, state, flags);
-  const survivor = backupIdOf(flags) === undefined ? await backUpSurvivor(session, state, flags.timeout) : {};
+  const wantsNewest = backupIdOf(flags) === undefined && flags.at === undefined;
+  if (wantsNewest && (await isMoving(session, state, flags))) return beginMove(session, state, flags);
+  const survivor = wantsNewest ? await backUpSurvivor(session, state, flags.timeout) : {};
   const backup = await checkBackup(session, wanted, flags);
   const found = await survey(session, state, backup, flags);
   tellOfBackup(backup, decide(state, { backup, survey: found }, flags), flags);
+  if (backup.reached !== undefined && flags.at === undefined && apiAnswers(found)) {
+    writeWarning(`this is the latest moment, so it undoes no mistake. For that, find one for --at: slipway backup changes ${name}`);
+  }
   if (!(await confirm(name, backup, flags))) return undefined;
   if (survivor.backup === undefined && flags.skipBackup !== true) writeStory('backing up the present state');
   const { operationId, present } = await handOver(session, state, { backup: toRestorable(backup), survey: found, survivor }, flags);
@@ -203,7 +217,7 @@ async function beginLost(session: TemporalSession, wanted: Wanted, flags: Recove
 async function checkBackup(session: TemporalSession, { name, state, key }: Wanted, flags: RecoverFlags): Promise<CheckedBackup> {
   const input = {
     cluster: name,
-    ...defined({ uid: state?.identity.uid, id: backupIdOf(flags) }),
+    ...defined({ uid: state?.identity.uid, id: backupIdOf(flags), at: momentOf(flags) }),
     ...(key === undefined ? {} : { key: await sealKey(session, key), actor: currentActor() }),
   };
   return runWorkflow(session, { type: 'checkBackup', input, ...requestOptions(name, 'check-backup') });
@@ -213,8 +227,9 @@ function requestOptions(name: string, task: string) {
   return { idPrefix: `${clusterWorkflowId(name)}/${task}`, timeoutMs: CHECK_TIMEOUT_MS, where: `cluster ${name}`, unchanged };
 }
 
-function confirm(name: string, { id }: CheckedBackup, { yes }: RecoverFlags): Promise<boolean> {
-  return confirmOrRefuse({ yes, question: `Recover cluster ${name} from backup ${id}?`, what: `recovering cluster ${name} loses data` });
+function confirm(name: string, { id, reached }: CheckedBackup, { yes }: RecoverFlags): Promise<boolean> {
+  const source = reached === undefined ? `from backup ${id}` : `to ${describeDateTime(reached.at)}`;
+  return confirmOrRefuse({ yes, question: `Recover cluster ${name} ${source}?`, what: `recovering cluster ${name} loses data` });
 }
 
 /** Adds to a DeletedClusterError the advice to recover the backup into a new cluster. Returns other errors unchanged. */
@@ -263,7 +278,10 @@ export function tellOfBackup(backup: CheckedBackup, losses: readonly string[], f
   );
   writeStory(
     renderPlanNotes(
-      [{ lead: '✓ ', text: intact }, ...[...skipped, ...(backup.endedAccess ?? []), ...losses].map(warning)],
+      [
+        ...[...(backup.reached ? [describeReached(backup.reached)] : []), intact].map((text) => ({ lead: '✓ ', text })),
+        ...[...skipped, ...(backup.unusedChanges ?? []), ...(backup.endedAccess ?? []), ...losses].map(warning),
+      ],
       colorsFor(process.stderr),
       flags,
     ),

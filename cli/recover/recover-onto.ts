@@ -12,7 +12,7 @@ import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { sealKey } from '../backup/key-file.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { writeStory } from '../terminal.ts';
-import { CHECK_TIMEOUT_MS, followRecovery, tellOfBackup, type RecoverFlags, type Wanted } from './recover-cluster.ts';
+import { CHECK_TIMEOUT_MS, followRecovery, momentOf, tellOfBackup, type RecoverFlags, type Wanted } from './recover-cluster.ts';
 
 export type RecoverOntoFlags = RecoverFlags & { readonly from: string; readonly allowClone?: true; readonly endpoint?: EndpointChoice };
 type Source = Pick<InputOf<'checkSource'>, 'from' | 'id'>;
@@ -83,7 +83,7 @@ async function begin(
   const input = {
     name,
     ...source,
-    ...defined({ loadBalancerHosts: endpoint?.loadBalancerHosts }),
+    ...defined({ loadBalancerHosts: endpoint?.loadBalancerHosts, at: source.id === undefined ? momentOf(flags) : undefined }),
     ...(key === undefined ? {} : { key: await sealKey(session, key), actor }),
   };
   const { checked, answers } = await runWorkflow(session, {

@@ -2,9 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { WorkflowHandle } from '@temporalio/client';
 import { createSealingKeyPair, unseal } from '../../api/secrets/sealed-box.ts';
-import type { BackupLook, BackupLookRequest } from '../../domain/backup/look.ts';
+import type { BackupLook, BackupLookRequest, LookReport } from '../../domain/backup/look.ts';
 import { OperationCancelledError } from '../errors.ts';
-import type { ReadReport } from '../../domain/backup/objects/api-resource.ts';
 import { type TemporalSession, withDeadline } from '../temporal/session.ts';
 import { type WorkflowType, hasWorker, requestMetadata } from '../temporal/run-workflow.ts';
 import { closeSignal, clusterWorkflowId, pageQuery } from '../../workflows/contracts/messages.ts';
@@ -17,11 +16,11 @@ const workflowType: WorkflowType = 'lookIntoBackup';
 const unchanged = 'the cluster was not touched';
 
 /** The answer as the parts of a gzip stream. A backup that stays open has no report. */
-type Answer = { readonly pages: readonly Uint8Array[]; readonly report?: ReadReport };
+type Answer = { readonly pages: readonly Uint8Array[]; readonly report?: LookReport };
 
 export async function lookIntoBackup(
   session: TemporalSession,
-  request: Pick<BackupLookRequest, 'cluster' | 'id' | 'key' | 'look'>,
+  request: Pick<BackupLookRequest, 'cluster' | 'id' | 'at' | 'key' | 'look'>,
   signal: AbortSignal,
 ): Promise<Answer> {
   const { cluster, id, look } = request;
@@ -29,7 +28,11 @@ export async function lookIntoBackup(
   const name = `${clusterWorkflowId(cluster)}/${look.verb}-backup/${id}`;
   const handle = session.client.getHandle(`${name}/${randomBytes(4).toString('hex')}`);
   const input: BackupLookRequest = { ...request, ...currentCaller(), recipient };
-  const attempt = { session, where: `backup ${id} of cluster ${cluster}`, unchanged };
+  const attempt = {
+    session,
+    where: `${request.at === undefined && look.verb !== 'changes' ? `backup ${id}` : 'backups'} of cluster ${cluster}`,
+    unchanged,
+  };
   if (!(await hasWorker(session))) throw noWorker(attempt);
   let staysOpen = false;
   try {

@@ -38,6 +38,7 @@ const byType: Readonly<Record<string, ErrorClass>> = {
   RecordConflict: ConflictError,
   ClusterNotFound: NotFoundError,
   BackupNotFound: NotFoundError,
+  MomentNotCovered: NotFoundError,
   OnlyFormerBackup: NotFoundError,
   BackupDamaged: BackupUnusableError,
   BackupTruncated: BackupUnusableError,

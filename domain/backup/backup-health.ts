@@ -23,6 +23,8 @@ export type BackupFacts = RecoveryOutlook & {
    */
   readonly newest?: { readonly id: string; readonly createdAt: number; readonly kubernetesVersion?: string };
   readonly count: number;
+  /** Set if changes are recorded: how much a recovery would lose now, and why recording fails, if it does. */
+  readonly recording?: { readonly lossMs: number; readonly problem?: string };
   /** IDs of backups that `verify` found damaged, newest first. */
   readonly damaged?: readonly string[];
   readonly problem?: string;
@@ -58,7 +60,8 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
   const drilled = drill === undefined ? '' : `; ${describeDrills(drill)}`;
   const damaged = facts.damaged === undefined ? '' : `; damaged: ${facts.damaged.join(', ')}`;
   const unsure = facts.notJudged === undefined ? '' : `; whether a recovery could finish is unknown: ${facts.notJudged}`;
-  const failed = `${damaged}${describeFailure(failure)}${unsure}${drilled}`;
+  const lost = describeLoss(facts);
+  const failed = `${lost}${damaged}${describeFailure(failure)}${unsure}${drilled}`;
   // Backups count as unhealthy if the worker cannot reach their destination, because it could not recover from them.
   if (problem !== undefined) return condition(type, 'False', { reason: 'DestinationUnavailable', message: problem });
   if (newest === undefined) {
@@ -102,12 +105,12 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
     const message = `the newest backup lies only on the host of Machine ${facts.storedOn}, and would be lost with it${why}: it needs another host that runs, or SLIPWAY_BACKUPS on a network share or S3`;
     return condition(type, 'False', {
       reason: 'OnOwnHost',
-      message: keyProblem === undefined ? message : `${message}; ${keyProblem.message}`,
+      message: (keyProblem === undefined ? message : `${message}; ${keyProblem.message}`) + lost,
     });
   }
-  if (keyProblem !== undefined) return condition(type, 'False', { ...keyProblem, message: keyProblem.message + drilled });
+  if (keyProblem !== undefined) return condition(type, 'False', { ...keyProblem, message: keyProblem.message + lost + drilled });
   if (schedule?.paused === true) {
-    const message = `the schedule is paused; the newest backup is ${newest.id}${drilled}`;
+    const message = `the schedule is paused; the newest backup is ${newest.id}${lost}${drilled}`;
     return condition(type, 'True', { reason: 'SchedulePaused', message, since: newest.createdAt });
   }
   const planned = schedule === undefined ? '' : `; the schedule is ${describeTime(schedule)}`;
@@ -122,6 +125,13 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
  */
 function limitOf({ cron, maxAgeMs }: { readonly cron: string; readonly maxAgeMs: number }): number {
   return maxAgeMs === DEFAULT_BACKUP_SCHEDULE.maxAgeMs ? usualLimits(cron).maxAgeMs : maxAgeMs;
+}
+
+function describeLoss({ recording }: BackupFacts): string {
+  if (recording === undefined) return '';
+  const { lossMs, problem } = recording;
+  const why = problem === undefined || lossMs < 10_000 ? '' : `, because changes cannot be recorded: ${problem}`;
+  return `; a recovery would lose the last ${minutes(lossMs + 999)}${why}`;
 }
 
 function describeFailure(failure: BackupFailure | undefined): string {

@@ -21,6 +21,8 @@ export type BackupHeader = {
   readonly origin: BackupOrigin;
   /** True for the state that a recovery was about to replace. */
   readonly beforeRecovery?: true;
+  /** Set if a recovery has made it of backup `of` and the changes up to `createdAt`. `madeAt` is in epoch milliseconds. */
+  readonly moment?: { readonly of: string; readonly madeAt: number };
   /** Set if etcd had no majority. */
   readonly survivor?: {
     /** True if the member's log could not be applied to its database. */

@@ -24,7 +24,12 @@ export type BackupList = {
   /** The cluster's backups, newest first. */
   readonly backups: readonly ListedBackup[];
   readonly unreadable: readonly UnreadableBackup[];
+  /** The spans of which each moment can be restored, oldest first, in epoch milliseconds. Undefined: there are none. */
+  readonly spans?: readonly { readonly since: number; readonly until: number }[];
 };
+
+/** How many pieces of the recorded changes were read. Each fault names changes that are damaged or missing. */
+export type CheckedChanges = { readonly pieces: number; readonly changes: number; readonly faults: readonly string[] };
 
 /** Where a backup schedule was set. One in the manifest overrides one from a CLI command, and only `apply` can change it. */
 export type ScheduleSource = 'manifest' | 'command' | 'default';
@@ -60,6 +65,8 @@ export type VerifiedBackup = {
   /** Milliseconds that it took to fetch, decrypt and check the backup. */
   readonly checkedInMs: number;
   readonly restored?: RestoredSnapshot;
+  /** Undefined: the cluster has no recorded changes. */
+  readonly changes?: CheckedChanges;
 };
 
 /** Result of a test that restored the snapshot into a separate etcd and started it. */

@@ -1,5 +1,6 @@
 import { describeUnread, type ReadReport } from './objects/api-resource.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
+import type { CheckedChanges } from './backup-view.ts';
 
 /** The result of a drill. `reasons` say why it has failed, or what it has read and what not. `at` is in epoch milliseconds. */
 export type Drill = { readonly at: number; readonly action: 'pass' | 'fail'; readonly reasons: readonly string[] };
@@ -9,6 +10,9 @@ export type DrillRecord = { readonly last: Drill; readonly passedAt?: number };
 
 /** An etcd member's hash of its keys, from its last compaction to a revision that is the same for all. */
 export type MemberHash = { readonly member: string; readonly hash: number; readonly compactRevision: number };
+
+/** `changes` has the faults of the recorded changes. `isKnown`: the last drill has named them all. */
+export type DrillReading = ReadReport & { readonly id: string; readonly changes?: CheckedChanges & { readonly isKnown: boolean } };
 
 type Tried<T> = { readonly value: T } | { readonly problem: string };
 
@@ -21,8 +25,8 @@ export function isDrillDue(record: DrillRecord | undefined, everyMs: number, now
   return Math.abs(now - record.last.at) >= 0.99 * pauseMs;
 }
 
-export function judgeDrill(read: Tried<ReadReport & { readonly id: string }>, hashes: Tried<readonly MemberHash[]>): Omit<Drill, 'at'> {
-  const parts = [judgeReading(read), judgeHashes(hashes)];
+export function judgeDrill(read: Tried<DrillReading>, hashes: Tried<readonly MemberHash[]>): Omit<Drill, 'at'> {
+  const parts = [judgeReading(read), judgeChanges('value' in read ? read.value.changes : undefined), judgeHashes(hashes)];
   const failed = parts.filter(({ action }) => action === 'fail');
   return { action: failed.length > 0 ? 'fail' : 'pass', reasons: (failed.length > 0 ? failed : parts).flatMap(({ reasons }) => reasons) };
 }
@@ -32,6 +36,14 @@ function judgeReading(read: Parameters<typeof judgeDrill>[0]): Omit<Drill, 'at'>
   const { id, objects, unread } = read.value;
   const reasons = [`${objects} objects of backup ${id} were read`, ...unread.slice(0, 10).map(describeUnread)];
   return { action: unread.every(({ isExpected }) => isExpected) ? 'pass' : 'fail', reasons };
+}
+
+/** A lost piece cannot be had again, so it fails only one drill. */
+function judgeChanges(checked: DrillReading['changes']): Omit<Drill, 'at'> {
+  if (checked === undefined) return { action: 'pass', reasons: [] };
+  const { changes, faults, isKnown } = checked;
+  if (faults.length > 0 && !isKnown) return { action: 'fail', reasons: faults };
+  return { action: 'pass', reasons: [`${changes} recorded changes were read`, ...faults] };
 }
 
 function judgeHashes(hashes: Tried<readonly MemberHash[]>): Omit<Drill, 'at'> {

@@ -1,8 +1,8 @@
 import type { ListedBackup } from './backup-view.ts';
 
-/** False for backups that are only used by their ID: the state that a recovery has replaced, and a survivor that lagged. */
-export function countsAsNewest({ beforeRecovery, survivor }: ListedBackup): boolean {
-  return beforeRecovery !== true && survivor?.behind === undefined;
+/** False for backups that are only used by their ID: the state that a recovery has replaced, a moment, and a survivor that lagged. */
+export function countsAsNewest({ beforeRecovery, moment, survivor }: ListedBackup): boolean {
+  return beforeRecovery !== true && moment === undefined && survivor?.behind === undefined;
 }
 
 /** Returns the backup that a recovery uses unless the user names one. */

@@ -3,7 +3,7 @@ import { isDatedAhead, sortNewestFirst } from './backup-order.ts';
 import type { ListedBackup } from './backup-view.ts';
 
 /** A complete backup. Destinations list no incomplete ones. */
-export type KeptBackup = Pick<ListedBackup, 'id' | 'createdAt' | 'sequence' | 'origin' | 'damaged'>;
+export type KeptBackup = Pick<ListedBackup, 'id' | 'createdAt' | 'sequence' | 'origin' | 'damaged' | 'moment'>;
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
@@ -12,6 +12,7 @@ const DAY = 24 * HOUR;
  * Returns the backups that retention deletes, oldest first, so that an interrupted deletion leaves the newest. Retention keeps the newest
  * `last` backups, plus the newest of each of the latest `hourly` hours and `daily` days (UTC). Hours and days without a backup do not
  * count, so downtime loses no history. The newest backup always stays; manual backups stay too, and do not count.
+ * A moment that was saved for a recovery stays for a week.
  */
 export function backupsToRemove(backups: readonly KeptBackup[], rule: BackupRetention, now: number): readonly KeptBackup[] {
   const newestFirst = sortNewestFirst(backups, now);
@@ -20,7 +21,8 @@ export function backupsToRemove(backups: readonly KeptBackup[], rule: BackupRete
   const groups = [...Map.groupBy(newestFirst, (backup) => isDatedAhead(backup, now)).values()];
   const intact = groups.map((group) => group.filter(({ damaged }) => damaged === undefined));
   const kept = new Set([...groups, ...intact].flatMap((group) => keptOf(group, rule)));
-  return newestFirst.filter((backup) => backup.origin === 'scheduled' && !kept.has(backup)).toReversed();
+  const expires = ({ origin, moment }: KeptBackup): boolean => origin === 'scheduled' || now - (moment?.madeAt ?? now) > 7 * DAY;
+  return newestFirst.filter((backup) => expires(backup) && !kept.has(backup)).toReversed();
 }
 
 function keptOf(newestFirst: readonly KeptBackup[], { last, hourly, daily }: BackupRetention): readonly KeptBackup[] {

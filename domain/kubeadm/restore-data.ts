@@ -9,20 +9,21 @@ export function deliveredSnapshotPath(backup: string): string {
 }
 
 /**
- * Smallest number by which etcd's revision increases in a restore. It is larger than the number of writes since the backup, so
+ * Increase of etcd's revision in a restore if the clock gives none. It is larger than the number of writes since the backup, so
  * that watchers do not confuse old and new revisions (etcd's disaster recovery guide).
  */
-const leastBump = 1_000_000_000;
+const usualBump = 1_000_000_000;
 
 /** A restore as the Machine needs it. `acceptedAt` tells it apart from other restores of the same backup. */
 export type Restore = Pick<Recovery, 'backup' | 'acceptedAt'> & { readonly isClone?: true };
 
-/**
- * Returns the increase of etcd's revision. It brings the revision to a number that grows with the clock, faster than etcd can write, because
- * watchers may also have seen the increased revisions of an earlier restore.
- */
-export function revisionBump({ backup: { etcdRevision }, acceptedAt }: Restore): number {
-  return Math.max(leastBump, etcdRevision === undefined ? 0 : acceptedAt * 100 - etcdRevision);
+/** Returns a revision that grows with the clock, faster than etcd can write. So no client has seen it, whatever was restored before. */
+export const revisionAt = (now: number): number => now * 100;
+
+/** Returns the increase of etcd's revision. It never goes beyond the clock's, because the next restore may be of an earlier snapshot. */
+export function revisionBump({ backup: { etcdRevision = Infinity }, acceptedAt }: Restore): number {
+  const toClock = revisionAt(acceptedAt) - etcdRevision;
+  return toClock > 0 ? toClock : usualBump;
 }
 
 /**

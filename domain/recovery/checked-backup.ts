@@ -1,3 +1,4 @@
+import type { Reached } from '../backup/look.ts';
 import type { Restorable } from './restorable.ts';
 
 /** Metadata and cluster specification of a backup that was read completely and found intact. */
@@ -12,9 +13,14 @@ export type CheckedBackup = Restorable & {
   readonly passedOver?: readonly string[];
   /** Lines on the access that the backup has, and that stays ended because a newer manifest lacks it. */
   readonly endedAccess?: readonly string[];
+  /** Set if recorded changes were applied to a snapshot. */
+  readonly reached?: Reached;
+  /** Lines on recorded changes that could not be used. */
+  readonly unusedChanges?: readonly string[];
 };
 
-export function toRestorable({ bytes: _bytes, passedOver: _passedOver, endedAccess: _endedAccess, ...backup }: CheckedBackup) {
+export function toRestorable(checked: CheckedBackup) {
+  const { bytes: _bytes, passedOver: _passed, endedAccess: _ended, reached: _reached, unusedChanges: _unused, ...backup } = checked;
   return backup;
 }
 

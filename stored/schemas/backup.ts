@@ -45,6 +45,7 @@ export const headerSchema = exactly<BackupHeader>()(
     origin: z.enum(['scheduled', 'manual']),
     sequence: z.number().exactOptional(),
     beforeRecovery: flag,
+    moment: z.object({ of: backupId, madeAt: z.number() }).exactOptional(),
     survivor: z.object({ withoutLog: flag, behind: backupId.exactOptional() }).exactOptional(),
     writtenBy: z.string(),
     compression: z.literal('zstd'),

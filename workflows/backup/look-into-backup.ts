@@ -1,7 +1,6 @@
 import { CancellationScope, isCancellation, proxyActivities, setHandler, sleep, workflowInfo } from '@temporalio/workflow';
 import type { createLookActivities } from '../../activities/entry/look-activities.ts';
-import type { BackupLookRequest } from '../../domain/backup/look.ts';
-import type { ReadReport } from '../../domain/backup/objects/api-resource.ts';
+import type { BackupLookRequest, LookReport } from '../../domain/backup/look.ts';
 import { closeSignal, pageQuery, pageSignal } from '../contracts/messages.ts';
 import { defined } from '../../api/defined.ts';
 import { transferOnce } from '../contracts/activity-options.ts';
@@ -11,7 +10,7 @@ const activities = proxyActivities<ReturnType<typeof createLookActivities>>(tran
 /** Serves a backup for a person, and holds the answer's pages for the CLI, which may be unable to reach the worker (ADR 50). */
 export async function lookIntoBackup(request: BackupLookRequest): Promise<void> {
   const [scope, pages] = [new CancellationScope(), new Map<number, string>()];
-  let report: ReadReport | undefined;
+  let report: LookReport | undefined;
   setHandler(pageSignal, (index, page) => void pages.set(index, page));
   setHandler(pageQuery, (index) => defined({ page: pages.get(index), report }));
   setHandler(closeSignal, () => scope.cancel());

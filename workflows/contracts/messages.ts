@@ -13,7 +13,7 @@ import type { CloudProblem, DeliveryReport } from '../../domain/state/notice.ts'
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import type { StepReport, StepView } from '../../domain/state/step.ts';
-import type { ReadReport } from '../../domain/backup/objects/api-resource.ts';
+import type { LookReport } from '../../domain/backup/look.ts';
 import type { FenceReport } from '../../domain/state/fence.ts';
 
 /**
@@ -102,6 +102,6 @@ export const fleetQuery = defineQuery<FleetView | null, [after: number]>('fleet'
 /** A page of the answer about a backup's objects, from the activity that reads them. */
 export const pageSignal = defineSignal<[index: number, page: string]>('page');
 /** Returns a page if it has arrived, and the report once no more will. */
-export const pageQuery = defineQuery<{ readonly page?: string; readonly report?: ReadReport }, [index: number]>('page');
+export const pageQuery = defineQuery<{ readonly page?: string; readonly report?: LookReport }, [index: number]>('page');
 /** Closes a backup: its reader has all pages, or wants no more. */
 export const closeSignal = defineSignal('close');

@@ -48,6 +48,9 @@ export async function openBackups() {
     copies: createBackupCopies(store),
     drills: createDrillRecords(store),
     now,
+    recorders: { flush: async () => undefined, observe: async () => ({ open: [], problem: undefined }), lookAgain: () => undefined },
+    etcdTools: async () => etcdTools(),
+    workerVersion: '0.0.0-test',
     records: { findByName: async () => undefined, load: async () => undefined },
     secrets: createClusterSecrets({ store, box }),
     clusters: { find: async () => running(1, 0) },
@@ -55,7 +58,7 @@ export async function openBackups() {
   return {
     ...services,
     folder,
-    activities: { ...createBackupRequestActivities(services, async () => etcdTools()), ...createRecoveryRequestActivities(services) },
+    activities: { ...createBackupRequestActivities(services, services.etcdTools), ...createRecoveryRequestActivities(services) },
     /** Stores a valid backup, and returns the path of its file. */
     put: async (key: BackupKey, id: string, createdAt = 0, cluster = demo): Promise<string> => {
       const object = await sampleObject(key, wholeParts(etcdSnapshot(Buffer.alloc(512 * 8, id))), { id, createdAt, cluster });

@@ -1,6 +1,6 @@
 import { machine } from '../../unit/domain/support/clusters.ts';
 import { expect, test } from 'vitest';
-import { collectContents } from '../../../activities/backup/collect-contents.ts';
+import { collectState } from '../../../activities/backup/collect-contents.ts';
 import { backupManifest } from '../../../stored/schemas/backup.ts';
 import type { ClusterRecord } from '../../../stored/cluster-record.ts';
 import { describeSample, sampleParts, sampleSecrets } from './sample-backup.ts';
@@ -19,7 +19,7 @@ const recordWith = (standing: ClusterRecord['standing'], machines: ClusterRecord
   ...(standing === undefined ? {} : { standing }),
 });
 
-const secrets: Parameters<typeof collectContents>[0]['secrets'] = {
+const secrets: Parameters<typeof collectState>[0]['secrets'] = {
   loadPki: async () => sampleSecrets.pki,
   loadKeyRing: async () => ({
     changedAt: 0,
@@ -33,11 +33,8 @@ const secrets: Parameters<typeof collectContents>[0]['secrets'] = {
 };
 
 const collect = (standing: ClusterRecord['standing'], machines?: ClusterRecord['machines']) =>
-  collectContents({
+  collectState({
     uid: manifest.cluster.uid,
-    id: manifest.id,
-    createdAt: 0,
-    taken: { etcd: manifest.etcd, files: { bytes: 0, sha256: manifest.etcd.sha256 } },
     records: { load: async () => recordWith(standing, machines), listRevisions: async () => [] },
     secrets,
     hosts: [],

@@ -1,0 +1,20 @@
+import type { BackupKey } from '../backup/backup-key.ts';
+import type { Services } from '../services/services.ts';
+import type { Recorders } from './recorders.ts';
+import { listPieces } from './stored-pieces.ts';
+
+export type LogDeps = Pick<Services, 'catalog' | 'destination'> & {
+  readonly recorders: Pick<Recorders, 'flush' | 'observe' | 'lookAgain'>;
+};
+
+/** Lists a cluster's backups and pieces, once the destination has what this worker has heard up to `until`. */
+export async function readLog(
+  { catalog, destination, recorders }: LogDeps,
+  cluster: { readonly name: string; readonly uid?: string },
+  { until, keys, signal }: { readonly until: number; readonly keys: readonly BackupKey[]; readonly signal: AbortSignal },
+) {
+  await recorders.flush(cluster.name, until, signal);
+  const reader = { destination, keys, signal };
+  const [{ backups }, pieces] = await Promise.all([catalog.list(cluster, signal), listPieces(reader, cluster)]);
+  return { reader, backups, pieces };
+}

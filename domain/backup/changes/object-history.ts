@@ -1,0 +1,37 @@
+import { type ApiResource, fieldOf, type StoredObject } from '../objects/api-resource.ts';
+import { compareObjects, type ObjectChange } from '../objects/compare-objects.ts';
+
+/** What has happened to an object at one time. Like `ObjectChange`, it has no values. */
+export type ObjectEvent = Omit<ObjectChange, 'change'> & {
+  /** `deleting`: its deletion was requested, and waits for finalizers or Pods. */
+  readonly change: 'created' | 'changed' | 'deleting' | 'deleted';
+  /** In epoch milliseconds. */
+  readonly at: number;
+  /** Set if Slipway was not listening: it happened between this time and `at`. */
+  readonly earliest?: number;
+  readonly revision: number;
+};
+
+const isDeleting = (object: StoredObject | undefined): boolean => fieldOf(object, 'metadata.deletionTimestamp') !== undefined;
+
+/** Returns undefined if two versions differ only in what Kubernetes fills in. */
+export function compareVersions(
+  resource: ApiResource,
+  before: StoredObject | undefined,
+  after: StoredObject | undefined,
+): Pick<ObjectEvent, 'change' | 'fields'> | undefined {
+  if (before === undefined || after === undefined) return (before ?? after) && { change: after === undefined ? 'deleted' : 'created' };
+  if (isDeleting(after)) return isDeleting(before) ? undefined : { change: 'deleting' };
+  const { fields } = compareObjects(resource, before, after) ?? {};
+  return fields && { change: 'changed', fields };
+}
+
+/** Returns the last whole second before the latest deletions, which are those that follow each other within a minute. */
+export function findMomentBefore(oldestFirst: readonly ObjectEvent[]): number | undefined {
+  const deletions = oldestFirst.filter(({ change }) => change === 'deleting' || change === 'deleted');
+  const ofNamespace = deletions.findLast(({ change, resource }) => change === 'deleting' && resource === 'namespaces');
+  const burst = deletions.findLast(({ at }, index) => at - (deletions[index - 1]?.at ?? -Infinity) > 60_000);
+  // What was deleted just before a Namespace was not deleted with it.
+  const first = ofNamespace !== undefined && ofNamespace.at >= (burst?.at ?? 0) ? ofNamespace : burst;
+  return first && Math.floor(((first.earliest ?? first.at) - 1) / 1000) * 1000;
+}

@@ -1,0 +1,41 @@
+import { providerOf } from '../../../api/provider-name.ts';
+import { type ClusterState, isInitialized } from '../../state/cluster-state.ts';
+import { isRecovering } from '../../state/recovery.ts';
+import { anyHost, servingHost } from '../../state/serving-host.ts';
+import { isBackupExpected, wantedSchedule } from '../wanted-schedule.ts';
+import type { Snapshot } from './coverage.ts';
+import type { Piece } from './piece.ts';
+
+type Decision = { readonly action: 'record' | 'wait' | 'forget'; readonly reasons: readonly string[] };
+
+const forget = (reason: string): Decision => ({ action: 'forget', reasons: [reason] });
+
+/** Decides whether the workers of a provider host record a cluster's changes. */
+export function decideRecording(state: ClusterState | undefined, host: string): Decision {
+  if (state === undefined || state.phase === 'Deleting' || state.movedOn !== undefined) return forget('it is not managed here');
+  if (![host, anyHost].includes(servingHost(state))) return forget('another provider host serves it');
+  if (providerOf(state.desired.controlPlane.infrastructure) === 'simulator') return forget('it has no etcd');
+  const { schedule } = wantedSchedule(state) ?? {};
+  if (schedule === undefined || schedule.paused === true) return forget('no backups are scheduled');
+  if (isRecovering(state)) return { action: 'wait', reasons: ['its data is being replaced'] };
+  // A new cluster writes much, and has no snapshot yet.
+  if (!isInitialized(state) || (state.phase !== 'Provisioned' && !isBackupExpected(state))) return forget('it is being created');
+  return { action: 'record', reasons: [] };
+}
+
+type Lack = {
+  readonly newest: Snapshot | undefined;
+  /** What has been heard since the last piece. Undefined: etcd does not answer. */
+  readonly open: Piece | undefined;
+  /** Since when no snapshot has led up to the changes, and when one was last requested. */
+  readonly since: number;
+  readonly requestedAt: number;
+};
+
+/** True if it is time to request a snapshot for changes that follow none. While snapshots fail, the requests become rarer. */
+export function needsSnapshot({ newest, open, since, requestedAt }: Lack, now: number): boolean {
+  if (now - requestedAt < Math.max(20_000, requestedAt - since)) return false;
+  if (newest === undefined) return true;
+  const isAboutToPass = open !== undefined && newest.etcd.revision > open.to && now - newest.createdAt < 60_000;
+  return open !== undefined && !isAboutToPass;
+}
