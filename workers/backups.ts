@@ -25,6 +25,8 @@ import { createOutbox } from '../activities/changes/outbox.ts';
 import { createRecorders } from '../activities/changes/recorders.ts';
 import { createEtcdctlWatch } from '../activities/etcd/etcdctl-watch.ts';
 import type { Services } from '../activities/services/services.ts';
+import { collectCluster } from '../activities/backup/collect-contents.ts';
+import type { Inventory } from '../activities/hosts/inventory.ts';
 
 export async function composeBackups(config: DestinationConfig, client: Client, store: Store, box: SecretBox) {
   const destination = await createDestination(config, store);
@@ -51,9 +53,12 @@ export async function composeBackups(config: DestinationConfig, client: Client, 
   };
 }
 
-export function composeRecorders(deps: Services & Pick<Parameters<typeof createRecorders>[0], 'inventory' | 'isHeld'>) {
+export function composeRecorders(deps: Services & { readonly inventory: Inventory; readonly isHeld: (uid: string) => Promise<boolean> }) {
+  const { schedules } = deps;
   return createRecorders({
     ...deps,
+    collect: (cluster) => collectCluster(deps, cluster),
+    requestSnapshot: async (cluster) => (await schedules.find(cluster))?.pausedNow === false && schedules.trigger(cluster),
     watch: createEtcdctlWatch(deps.runner),
     // A home may serve several stores, each with its own destination.
     outbox: createOutbox(join(slipwayHome(process.env), 'outbox', deps.installation), deps.destination),

@@ -13,6 +13,9 @@ import type { ClusterRecords } from '../store/cluster-records.ts';
 import { toStored } from '../store/documents.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import type { ReadBackup } from './read-backup.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { collectHosts } from './collect-hosts.ts';
+import { collectPools } from './collect-pools.ts';
 
 type HeldSecrets = Pick<
   ClusterSecrets,
@@ -61,6 +64,13 @@ export async function collectState(request: {
       ...(Object.keys(sayings).length === 0 ? {} : { sayings }),
     },
   };
+}
+
+type Collecting = Parameters<typeof collectPools>[0] & Pick<Parameters<typeof collectState>[0], 'records' | 'secrets'>;
+
+export async function collectCluster(deps: Collecting, cluster: ClusterIdentity): Promise<CollectedState> {
+  const hosts = await collectHosts(deps.inventory, cluster);
+  return collectState({ ...deps, uid: cluster.uid, hosts, poolsOf: (record) => collectPools(deps, record) });
 }
 
 /** Returns a backup's documents. Its manifest also lists the etcd snapshot and the control plane's files. */

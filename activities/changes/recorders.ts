@@ -6,11 +6,9 @@ import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { type ClusterRecord, stateOf } from '../../stored/cluster-record.ts';
-import { collectState } from '../backup/collect-contents.ts';
-import { collectHosts } from '../backup/collect-hosts.ts';
-import { collectPools } from '../backup/collect-pools.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { CollectedState } from '../backup/collect-contents.ts';
 import type { EtcdWatch } from '../etcd/etcdctl-watch.ts';
-import type { Inventory } from '../hosts/inventory.ts';
 import type { Services } from '../services/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { trackState } from './cluster-state.ts';
@@ -18,10 +16,12 @@ import type { Outbox } from './outbox.ts';
 import { pause, Recorder } from './recorder.ts';
 import { listRecent, usable } from './stored-pieces.ts';
 
-type Deps = Pick<Services, 'catalog' | 'destination' | 'keys' | 'secrets' | 'installation' | 'host' | 'now'> & {
-  readonly records: Pick<Services['records'], 'load' | 'listRevisions'>;
-  readonly schedules: Pick<Services['schedules'], 'find' | 'trigger'>;
-  readonly inventory: Inventory;
+type Deps = Pick<Services, 'catalog' | 'destination' | 'keys' | 'host' | 'now'> & {
+  readonly records: Pick<Services['records'], 'load'>;
+  readonly secrets: Pick<Services['secrets'], 'listSecretsKeys' | 'loadKeyRing'>;
+  readonly collect: (cluster: ClusterIdentity) => Promise<CollectedState>;
+  /** Starts a scheduled backup, unless one runs. Returns false if the schedule is paused or does not exist yet. */
+  readonly requestSnapshot: (cluster: string) => Promise<boolean>;
   readonly watch: EtcdWatch;
   readonly outbox: Outbox;
   /** True if this installation must leave the cluster alone. */
@@ -50,7 +50,7 @@ export type Recorders = ReturnType<typeof createRecorders>;
  * serves a cluster records it: their pieces overlap, which readers allow, so that none has to be elected.
  */
 export function createRecorders(deps: Deps) {
-  const { catalog, destination, records, secrets, schedules, outbox, now } = deps;
+  const { catalog, destination, records, secrets, outbox, now } = deps;
   const clusters = new Map<string, Known>();
 
   const meet = (record: ClusterRecord): void => {
@@ -87,14 +87,7 @@ export function createRecorders(deps: Deps) {
         await refresh(known);
         return `${Object.keys(await secrets.listSecretsKeys(uid)).join()} ${(await secrets.loadKeyRing(uid)).changedAt}`;
       },
-      collect: async () =>
-        collectState({
-          uid,
-          records,
-          secrets,
-          hosts: await collectHosts(deps.inventory, identity),
-          poolsOf: (of) => collectPools(deps, of),
-        }),
+      collect: () => deps.collect(identity),
     });
     return new Recorder({
       ...deps,
@@ -124,9 +117,7 @@ export function createRecorders(deps: Deps) {
     const state = stateOf(record);
     if (known.lacking === undefined || state === undefined || findBackupRefusal(state) !== undefined) return;
     if (!needsSnapshot({ newest, open: isHearing ? open : undefined, ...known.lacking }, now())) return;
-    if ((await schedules.find(cluster.name))?.pausedNow !== false) return;
-    known.lacking.requestedAt = now();
-    await schedules.trigger(cluster.name);
+    if (await deps.requestSnapshot(cluster.name)) known.lacking.requestedAt = now();
   };
 
   const isLookDue = ({ look, lacking, seen }: Known, { chain }: Recorder): boolean => {

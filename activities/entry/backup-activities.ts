@@ -9,9 +9,7 @@ import { type SnapshotCandidate, chooseSurvivors } from '../../domain/backup/sur
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { backupKeyOf, toListed } from '../backup/backup-catalog.ts';
-import { collectState, encodeContents } from '../backup/collect-contents.ts';
-import { collectHosts } from '../backup/collect-hosts.ts';
-import { collectPools } from '../backup/collect-pools.ts';
+import { collectCluster, encodeContents } from '../backup/collect-contents.ts';
 import { NoSnapshotMemberError } from '../backup/errors.ts';
 import { inspectMembers } from '../backup/inspect-members.ts';
 import { decodeHeader, HEADER_LIMIT_BYTES } from '../backup/object-header.ts';
@@ -39,7 +37,7 @@ type ChosenMembers = { readonly machine?: string; readonly survivors?: readonly 
 
 /** Steps of a backup that need the Machines. Each is idempotent. */
 export function createBackupActivities(deps: Services & { readonly inventory: Inventory }, workerVersion: string) {
-  const { members, snapshots, destination, keys, records, secrets } = deps;
+  const { members, snapshots, destination, keys } = deps;
   const describeSurvivor = async ({ cluster, taken, survivor }: UploadTask): Promise<BackupHeader['survivor']> => {
     if (survivor === undefined) return undefined;
     const { backups } = await deps.catalog.list(cluster, cancellationSignal());
@@ -47,14 +45,7 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
   };
   const pack = async (task: UploadTask): Promise<PackedBackup> => {
     const { id, createdAt, taken, origin } = task;
-    const state = await collectState({
-      records,
-      secrets,
-      hosts: await collectHosts(deps.inventory, task.cluster),
-      poolsOf: (record) => collectPools(deps, record),
-      uid: task.cluster.uid,
-    });
-    const contents = encodeContents(state, { id, createdAt, taken });
+    const contents = encodeContents(await collectCluster(deps, task.cluster), { id, createdAt, taken });
     const { manifest } = contents;
     const { formatVersion, cluster, kubernetesVersion, etcd } = manifest;
     const header = { formatVersion, id, origin, cluster, createdAt, kubernetesVersion, etcd, writtenBy: workerVersion };

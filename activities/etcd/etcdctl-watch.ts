@@ -39,7 +39,7 @@ export function createEtcdctlWatch(runner: Pick<CommandRunner, 'run' | 'stream'>
       return Number(revision);
     },
 
-    /** Passes on what follows revision `after`. Returns when it is time for a new watch, or if etcd has compacted that revision. */
+    /** Passes on revision `after` and what follows it. Returns when it is time for a new watch, or if etcd has compacted that revision. */
     async follow(
       via: SshTarget,
       { after, onAnswer }: { readonly after: number; readonly onAnswer: (answer: WatchAnswer) => void },
@@ -54,7 +54,8 @@ export function createEtcdctlWatch(runner: Pick<CommandRunner, 'run' | 'stream'>
         isCompacted ||= printed.CompactRevision > 0;
         if (!printed.Canceled) onAnswer(toAnswer(printed));
       });
-      const script = `exec timeout ${watchSeconds} ${etcdctl} watch '' --prefix --rev ${after + 1} --progress-notify -w json`;
+      // etcd reports no progress to a watch that begins after its newest revision.
+      const script = `exec timeout ${watchSeconds} ${etcdctl} watch '' --prefix --rev ${Math.max(1, after)} --progress-notify -w json`;
       try {
         const { exitCode, stderr } = await runner.stream(via, script, {
           signal: AbortSignal.any([signal, silent.signal]),

@@ -52,7 +52,7 @@ function renderEvents(events: readonly ObjectEvent[]): string {
 function wayBack(cluster: string, at: number, { namespace, kind, name, selector, key }: ChangesFlags): string {
   const selection = Object.entries(defined({ namespace, kind: kind?.join(), name, selector }));
   const words = [...selection, ...Object.entries(defined({ key }))].map(([flag, value]) => ` --${flag} ${shellWord(value)}`).join('');
-  const source = `${cluster} --at ${shellWord(describeDateTime(at))}${words}`;
+  const source = `${cluster} --at ${shellWord(at % 1000 === 0 ? describeDateTime(at) : new Date(at).toISOString())}${words}`;
   return selection.length === 0
     ? `slipway backup diff ${source}   (compares with the moment before the last deletions)`
     : `slipway backup export ${source} | kubectl apply -f -   (brings back what was there before the last deletions)`;

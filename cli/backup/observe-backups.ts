@@ -1,7 +1,7 @@
 import { askBackups } from '../../client/backup/request.ts';
 import { CliError, onlyFor } from '../../client/errors.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
-import { backupCondition } from '../../domain/backup/backup-health.ts';
+import { backupCondition, withLoss } from '../../domain/backup/backup-health.ts';
 import { condition, type Condition } from '../../domain/state/conditions.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 
@@ -11,7 +11,7 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
  */
 export async function observeBackups(session: TemporalSession, { name, uid }: ClusterIdentity): Promise<Condition> {
   return askBackups(session, 'observeBackups', { cluster: name, uid }).then(
-    (facts) => backupCondition(name, facts, Date.now()),
+    (facts) => withLoss(backupCondition(name, facts, Date.now()), facts),
     onlyFor(CliError, ({ message }) => condition('BackupsHealthy', 'Unknown', { reason: 'NotObserved', message })),
   );
 }

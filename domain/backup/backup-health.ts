@@ -60,8 +60,7 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
   const drilled = drill === undefined ? '' : `; ${describeDrills(drill)}`;
   const damaged = facts.damaged === undefined ? '' : `; damaged: ${facts.damaged.join(', ')}`;
   const unsure = facts.notJudged === undefined ? '' : `; whether a recovery could finish is unknown: ${facts.notJudged}`;
-  const lost = describeLoss(facts);
-  const failed = `${lost}${damaged}${describeFailure(failure)}${unsure}${drilled}`;
+  const failed = `${damaged}${describeFailure(failure)}${unsure}${drilled}`;
   // Backups count as unhealthy if the worker cannot reach their destination, because it could not recover from them.
   if (problem !== undefined) return condition(type, 'False', { reason: 'DestinationUnavailable', message: problem });
   if (newest === undefined) {
@@ -105,12 +104,12 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
     const message = `the newest backup lies only on the host of Machine ${facts.storedOn}, and would be lost with it${why}: it needs another host that runs, or SLIPWAY_BACKUPS on a network share or S3`;
     return condition(type, 'False', {
       reason: 'OnOwnHost',
-      message: (keyProblem === undefined ? message : `${message}; ${keyProblem.message}`) + lost,
+      message: keyProblem === undefined ? message : `${message}; ${keyProblem.message}`,
     });
   }
-  if (keyProblem !== undefined) return condition(type, 'False', { ...keyProblem, message: keyProblem.message + lost + drilled });
+  if (keyProblem !== undefined) return condition(type, 'False', { ...keyProblem, message: keyProblem.message + drilled });
   if (schedule?.paused === true) {
-    const message = `the schedule is paused; the newest backup is ${newest.id}${lost}${drilled}`;
+    const message = `the schedule is paused; the newest backup is ${newest.id}${drilled}`;
     return condition(type, 'True', { reason: 'SchedulePaused', message, since: newest.createdAt });
   }
   const planned = schedule === undefined ? '' : `; the schedule is ${describeTime(schedule)}`;
@@ -127,11 +126,12 @@ function limitOf({ cron, maxAgeMs }: { readonly cron: string; readonly maxAgeMs:
   return maxAgeMs === DEFAULT_BACKUP_SCHEDULE.maxAgeMs ? usualLimits(cron).maxAgeMs : maxAgeMs;
 }
 
-function describeLoss({ recording }: BackupFacts): string {
-  if (recording === undefined) return '';
+/** Puts first in a condition's message how much a recovery would lose now, if changes are recorded. */
+export function withLoss(health: Condition, { recording }: BackupFacts): Condition {
+  if (recording === undefined) return health;
   const { lossMs, problem } = recording;
-  const why = problem === undefined || lossMs < 10_000 ? '' : `, because changes cannot be recorded: ${problem}`;
-  return `; a recovery would lose the last ${minutes(lossMs + 999)}${why}`;
+  const why = problem === undefined || lossMs < 10_000 ? '' : `, because changes cannot be recorded (${problem})`;
+  return { ...health, message: `a recovery would lose the last ${minutes(lossMs + 999)}${why}; ${health.message}` };
 }
 
 function describeFailure(failure: BackupFailure | undefined): string {

@@ -110,7 +110,7 @@ test('a Namespace that was made and deleted between two snapshots comes back, ac
   expect(await password()).toBe('hunter2');
 
   const opened = join(installed().home.root, 'opened');
-  expect.soft((await slipway('backup', 'open', cluster, '--at', '1s ago', '-f', opened)).stderr).toContain('reached ');
+  expect.soft((await slipway('backup', 'open', cluster, '--at', 'now', '-f', opened)).stderr).toContain('reached ');
   expect.soft(await kubectl('--kubeconfig', opened, 'get', 'namespace', 'shop', '-o', 'name')).toBe('namespace/shop\n');
   await slipway('backup', 'close', cluster);
   expect.soft(await slipway('backup', 'export', cluster, '--at', '3h ago')).toMatchObject({

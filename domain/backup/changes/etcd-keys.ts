@@ -31,7 +31,8 @@ const storedAs: Readonly<Record<string, string>> = {
 /** `group` is undefined for the resources that are built into the API server. */
 export type ObjectName = { readonly group?: string; readonly plural: string; readonly namespace?: string; readonly name: string };
 
-const OBJECT_KEY = /^\/[^/]+\/(?:(?<group>[^/]*\.[^/]*)\/)?(?<folder>services\/[^/]+|[^/]+)\/(?:(?<namespace>[^/]+)\/)?(?<name>[^/]+)$/;
+const OBJECT_KEY =
+  /^\/[^/]+\/(?:(?<group>[^/]*\.[^/]*)\/)?(?<folder>services\/(?:specs|endpoints)|[^/]+)\/(?:(?<namespace>[^/]+)\/)?(?<name>[^/]+)$/;
 
 /** Returns the object that Kubernetes stores under a key, or undefined if the key has another form. */
 export function objectOfKey(key: string): ObjectName | undefined {

@@ -26,12 +26,15 @@ export function compareVersions(
   return fields && { change: 'changed', fields };
 }
 
-/** Returns the last whole second before the latest deletions, which are those that follow each other within a minute. */
+/** Returns the moment before the latest deletions, which follow each other within a minute. It is a whole second if that loses no change. */
 export function findMomentBefore(oldestFirst: readonly ObjectEvent[]): number | undefined {
   const deletions = oldestFirst.filter(({ change }) => change === 'deleting' || change === 'deleted');
   const ofNamespace = deletions.findLast(({ change, resource }) => change === 'deleting' && resource === 'namespaces');
   const burst = deletions.findLast(({ at }, index) => at - (deletions[index - 1]?.at ?? -Infinity) > 60_000);
   // What was deleted just before a Namespace was not deleted with it.
   const first = ofNamespace !== undefined && ofNamespace.at >= (burst?.at ?? 0) ? ofNamespace : burst;
-  return first && Math.floor(((first.earliest ?? first.at) - 1) / 1000) * 1000;
+  if (first === undefined) return undefined;
+  const before = first.earliest ?? first.at - 1;
+  const second = Math.floor(before / 1000) * 1000;
+  return oldestFirst.some(({ at }) => at > second && at <= before) ? before : second;
 }

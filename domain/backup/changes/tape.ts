@@ -47,7 +47,7 @@ export class Tape {
   receive({ head, events }: WatchAnswer, now: number): Cut | undefined {
     const heardAt = this.#open.until;
     const at = Math.max(now, heardAt);
-    const kept = events.filter((event) => weigh(event) !== 'noise');
+    const kept = events.filter((event) => event.revision > this.#open.to && weigh(event) !== 'noise');
     const turnsBlind = !this.#isBlind && kept.length > 0 && at - heardAt > tapeLimits.silenceMs;
     const before = turnsBlind || this.#bytes >= tapeLimits.bytes ? this.cut(now) : undefined;
     this.#isBlind ||= turnsBlind;

@@ -1,6 +1,6 @@
 import { machine } from '../../unit/domain/support/clusters.ts';
 import { expect, test } from 'vitest';
-import { collectState } from '../../../activities/backup/collect-contents.ts';
+import { collectState, encodeContents } from '../../../activities/backup/collect-contents.ts';
 import { backupManifest } from '../../../stored/schemas/backup.ts';
 import type { ClusterRecord } from '../../../stored/cluster-record.ts';
 import { describeSample, sampleParts, sampleSecrets } from './sample-backup.ts';
@@ -39,7 +39,9 @@ const collect = (standing: ClusterRecord['standing'], machines?: ClusterRecord['
     secrets,
     hosts: [],
     poolsOf: async () => [],
-  });
+  }).then((state) =>
+    encodeContents(state, { ...manifest, taken: { etcd: manifest.etcd, files: { bytes: 0, sha256: manifest.etcd.sha256 } } }),
+  );
 
 const paused = { actor: 'ada@laptop', at: 1, reason: 'the audit' };
 

@@ -152,3 +152,8 @@ const after = (etcdRevision: number, acceptedAt: number) => etcdRevision + revis
 test("a second restore raises etcd's revision above that of the first, whichever backup it uses", () => {
   expect(after(500, now + 60_000)).toBeGreaterThan(after(9000, now) + 1_000_000);
 });
+
+test('so does a third one, after a restore of a backup that was taken between the first two', () => {
+  const second = after(after(500, now) + 10, now + 60_000);
+  expect(after(500, now + 120_000)).toBeGreaterThan(second);
+});
