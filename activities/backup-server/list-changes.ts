@@ -3,7 +3,7 @@ import { readSelector, selects } from '../../api/label-selector.ts';
 import type { ListedBackup } from '../../domain/backup/backup-view.ts';
 import { findRuns, type Span } from '../../domain/backup/changes/coverage.ts';
 import { objectOfKey, type ObjectName } from '../../domain/backup/changes/etcd-keys.ts';
-import { compareVersions, type ObjectEvent } from '../../domain/backup/changes/object-history.ts';
+import { compareVersions, mayBeSelected, type ObjectEvent } from '../../domain/backup/changes/object-history.ts';
 import type { Change } from '../../domain/backup/changes/piece.ts';
 import type { ApiResource, ReadReport, StoredObject, Unread } from '../../domain/backup/objects/api-resource.ts';
 import { isSelected, type ObjectSelection, selectResources } from '../../domain/backup/objects/select-objects.ts';
@@ -62,14 +62,12 @@ export async function listChanges(request: Request): Promise<ReadReport> {
   }
 }
 
-/** Keeps the changes whose keys may be of selected objects. Kinds and labels are only known once an API server runs. */
-function collectHistories({ namespace, name }: ObjectSelection, since: number) {
+function collectHistories(selection: ObjectSelection, since: number) {
   const histories = new Map<string, KeyHistory>();
   let [count, bytes] = [0, 0];
   const add = ({ value, ...rest }: Change): void => {
     const object = objectOfKey(rest.key);
-    if (object === undefined || (name ?? object.name) !== object.name) return;
-    if (namespace !== undefined && namespace !== (object.plural === 'namespaces' ? object.name : (object.namespace ?? namespace))) return;
+    if (object === undefined || !mayBeSelected(object, selection)) return;
     const history = histories.getOrInsert(rest.key, { key: rest.key, object, changes: [] });
     const change = { ...rest, ...(value && { value: Buffer.from(value) }) };
     if (change.at <= since) return void (history.before = change);

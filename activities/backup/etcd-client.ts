@@ -41,7 +41,7 @@ export function connectEtcd({ folder }: Pick<Scratch, 'folder'>, signal: AbortSi
     },
     /** Writes each key's value, or deletes the key if that is undefined. */
     async write(values: ReadonlyMap<string, Uint8Array | undefined>): Promise<void> {
-      let [success, bytes, last]: [object[], number, Promise<unknown>?] = [[], 0];
+      let [success, bytes, last]: [object[], number, Promise<unknown>] = [[], 0, Promise.resolve()];
       // Encodes the next transaction while etcd applies the last.
       const send = async (): Promise<void> => {
         const before = last;

@@ -39,8 +39,9 @@ export function createOutbox(path: string, destination: BackupDestination) {
     /** Returns the pieces that wait. */
     list,
     async add(piece: Piece, sealed: Buffer, signal: AbortSignal): Promise<void> {
-      if (bytes > OUTBOX_BYTES)
+      if (bytes > OUTBOX_BYTES) {
         throw new Error(`${path} has ${OUTBOX_BYTES / 1024 ** 3} GiB of changes that wait for ${destination.location}`);
+      }
       await disk.put(fileOf(piece), Readable.from([sealed]), { signal, ...quiet });
     },
     /** Sends all that waits. A cluster's pieces go in order, so that a reader never finds one missing. */

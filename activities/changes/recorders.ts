@@ -15,6 +15,7 @@ import { trackState } from './cluster-state.ts';
 import type { Outbox } from './outbox.ts';
 import { pause, Recorder } from './recorder.ts';
 import { listRecent, usable } from './stored-pieces.ts';
+import { raceAbort } from '../runtime/race-abort.ts';
 
 type Deps = Pick<Services, 'catalog' | 'destination' | 'keys' | 'host' | 'now'> & {
   readonly records: Pick<Services['records'], 'load'>;
@@ -117,10 +118,11 @@ export function createRecorders(deps: Deps) {
     const state = stateOf(record);
     if (known.lacking === undefined || state === undefined || findBackupRefusal(state) !== undefined) return;
     if (!needsSnapshot({ newest, open: isHearing ? open : undefined, ...known.lacking }, now())) return;
-    if (await deps.requestSnapshot(cluster.name)) known.lacking.requestedAt = now();
+    if (await raceAbort(signal, deps.requestSnapshot(cluster.name))) known.lacking.requestedAt = now();
   };
 
-  const isLookDue = ({ look, lacking, seen }: Known, { chain }: Recorder): boolean => {
+  const isLookDue = ({ look, lacking, seen }: Known, { chain, open }: Recorder): boolean => {
+    if (open === undefined && chain !== undefined) return false;
     const since = Math.max(lacking?.since ?? now(), lacking?.requestedAt ?? 0, seen.at);
     const pauseMs = look.isBased ? lookEveryMs : Math.min(lookEveryMs, (now() - since) / 5);
     return look.chain !== chain || Math.abs(now() - look.at) >= pauseMs;

@@ -47,7 +47,7 @@ export function createEtcdctlWatch(runner: Pick<CommandRunner, 'run' | 'stream'>
     ): Promise<'ended' | 'silent' | 'compacted'> {
       const silent = new AbortController();
       const watchdog = setTimeout(() => silent.abort(), silenceMs);
-      let isCompacted = false;
+      let [isCompacted, heardAt] = [false, Date.now()];
       const split = splitLines((line) => {
         if (!line.startsWith('{')) return;
         const printed: Printed = JSON.parse(line);
@@ -60,6 +60,9 @@ export function createEtcdctlWatch(runner: Pick<CommandRunner, 'run' | 'stream'>
         const { exitCode, stderr } = await runner.stream(via, script, {
           signal: AbortSignal.any([signal, silent.signal]),
           async onChunk(chunk) {
+            // After the worker has stood still, what has piled up would pass for new.
+            if (Date.now() - heardAt > silenceMs) return silent.abort();
+            heardAt = Date.now();
             watchdog.refresh();
             split(chunk);
           },

@@ -12,6 +12,7 @@ import { withTemporal } from '../with-temporal.ts';
 import { readKeyFile } from './key-file.ts';
 import { askWorker, conclude, itemsOf, listFields, type SelectionFlags, selectionOf } from './look-into-backup.ts';
 import { requireMoment } from './moment-argument.ts';
+import { UsageError } from '../../client/errors.ts';
 
 export type ChangesFlags = SelectionFlags & OutputFlags & { readonly since?: string; readonly until?: string };
 
@@ -23,6 +24,7 @@ export async function listChanges(cluster: string, flags: ChangesFlags): Promise
     since: flags.since === undefined ? 0 : await requireMoment('--since', orAgo(flags.since)),
     until: flags.until === undefined ? Date.now() : await requireMoment('--until', orAgo(flags.until)),
   };
+  if (span.since > span.until) throw new UsageError({ what: '--since is later than --until', unchanged: 'nothing was sent' });
   const keyFile = flags.key === undefined ? undefined : await readKeyFile(flags.key);
   const look = { verb: 'changes', span, selection: selectionOf(flags) } as const;
   const id = makeBackupId({ at: span.until, random: 'moment' });

@@ -7,7 +7,7 @@ import { UsageError } from '../../client/errors.ts';
  */
 export async function requireMoment(flag: string, text: string): Promise<number> {
   // The parser takes longer to load than most commands to run.
-  const { readMoment } = await import('../../api/read/read-moment.ts');
+  const { readMoment } = await import('./read-moment.ts');
   const now = Date.now();
   const at = readMoment(text, now);
   if (at !== undefined && at <= now) return at;

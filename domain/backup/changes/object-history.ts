@@ -1,5 +1,7 @@
 import { type ApiResource, fieldOf, type StoredObject } from '../objects/api-resource.ts';
 import { compareObjects, type ObjectChange } from '../objects/compare-objects.ts';
+import type { ObjectSelection } from '../objects/select-objects.ts';
+import type { ObjectName } from './etcd-keys.ts';
 
 /** What has happened to an object at one time. Like `ObjectChange`, it has no values. */
 export type ObjectEvent = Omit<ObjectChange, 'change'> & {
@@ -11,6 +13,15 @@ export type ObjectEvent = Omit<ObjectChange, 'change'> & {
   readonly earliest?: number;
   readonly revision: number;
 };
+
+/** Judges by an object's key alone, which has neither its kind's other names nor its labels. Nodes are the bulk of most streams. */
+export function mayBeSelected(object: ObjectName, { namespace, name, kinds, all }: ObjectSelection): boolean {
+  if ((name ?? object.name) !== object.name) return false;
+  const own = object.plural === 'namespaces' ? object.name : object.namespace;
+  if (namespace !== undefined && own !== namespace && (own !== undefined || kinds === undefined)) return false;
+  const isNode = object.plural === 'nodes' && object.group === undefined;
+  return !isNode || (kinds?.some((kind) => /^no(des?)?(\.|$)/i.test(kind)) ?? all === true);
+}
 
 const isDeleting = (object: StoredObject | undefined): boolean => fieldOf(object, 'metadata.deletionTimestamp') !== undefined;
 

@@ -87,7 +87,7 @@ async function reach(at: number | 'latest'): Promise<Moment> {
 /** Saves a moment as a recovery does, and returns what an etcd on that backup has. */
 async function restore(moment: Moment) {
   const keys = await worker.keys.list();
-  const id = await saveMoment(worker, moment, { keys, recipient: worker.keys.ensureCurrent }, signal);
+  const id = await saveMoment(worker, moment, { keys, recipient: () => worker.keys.ensureCurrent() }, signal);
   await using scratch = await makeScratch();
   const read = await unpackBackup(await worker.catalog.open({ ...cluster, id }, keys, signal), scratch);
   await startEtcd({ scratch, tools, where: id, signal });
@@ -176,8 +176,9 @@ test.for([
   const [before, revision] = [await takeMoment(), head()];
   await write(10);
   const within = await takeMoment();
-  for (const piece of (await logUntil(Infinity)).pieces.filter(({ to }) => to > revision))
+  for (const piece of (await logUntil(Infinity)).pieces.filter(({ to }) => to > revision)) {
     await spoil(join(home, 'backups', pieceKey(piece)));
+  }
   await write(10);
   await untilHeard();
   const short = await reach('latest');

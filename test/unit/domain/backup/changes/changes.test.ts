@@ -4,7 +4,7 @@ import { HOSTS_BACKUP_SCHEDULE } from '../../../../../api/backup-schedule.ts';
 import { chooseMoment, findLatest, findSpans, type Snapshot } from '../../../../../domain/backup/changes/coverage.ts';
 import { type EtcdEvent, objectOfKey, weigh } from '../../../../../domain/backup/changes/etcd-keys.ts';
 import { findMissing, keepChanges } from '../../../../../domain/backup/changes/keep-changes.ts';
-import { compareVersions, findMomentBefore } from '../../../../../domain/backup/changes/object-history.ts';
+import { compareVersions, findMomentBefore, mayBeSelected } from '../../../../../domain/backup/changes/object-history.ts';
 import { type Piece, pieceKey, pieceOfKey } from '../../../../../domain/backup/changes/piece.ts';
 import { decideRecording, needsSnapshot } from '../../../../../domain/backup/changes/recording.ts';
 import { type Cut, Tape } from '../../../../../domain/backup/changes/tape.ts';
@@ -75,9 +75,9 @@ test.for([
   expect(objectOfKey(key)).toEqual(object);
 });
 
-describe('a tape', () => {
-  const start = () => new Tape({ cluster, chain: 0, to: 0, until: noon });
+const start = () => new Tape({ cluster, chain: 0, to: 0, until: noon });
 
+describe('a tape', () => {
   test('cuts an idle cluster with a hundred Nodes into far fewer than 2,000 pieces a day', () => {
     const [tape, cuts]: [Tape, (Cut | undefined)[]] = [start(), []];
     for (let second = 1; second <= 86_400; second += 1) {
@@ -184,14 +184,15 @@ test.for<readonly [string, Partial<Parameters<typeof needsSnapshot>[0]>, boolean
   expect(needsSnapshot({ ...usual, ...lack }, noon + 100 * SECOND)).toBe(isNeeded);
 });
 
+const secret = (word: string, metadata = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: 'a', ...metadata },
+  data: { word },
+});
+
 test("an object's history names fields, and no value", () => {
   const resource = { name: 'secrets', group: '', apiVersion: 'v1', kind: 'Secret', plural: 'secrets', shortNames: [], isNamespaced: true };
-  const secret = (word: string, metadata = {}) => ({
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: 'a', ...metadata },
-    data: { word },
-  });
   const versions = [
     undefined,
     secret('one'),
@@ -221,4 +222,15 @@ test('the moment before the last deletions is a whole second before the first of
   expect(findMomentBefore([at(0), at(5500, 'deleting', 'namespaces'), at(9000)])).toBe(noon + 5 * SECOND);
   expect(findMomentBefore([{ ...at(200), change: 'created' }, at(700)])).toBe(noon + 699);
   expect(findMomentBefore([])).toBeUndefined();
+});
+
+test.for<readonly [Parameters<typeof mayBeSelected>[1], readonly string[]]>([
+  [{}, ['shop', 'db', 'other', 'disk']],
+  [{ namespace: 'shop' }, ['shop', 'db']],
+  [{ namespace: 'shop', kinds: ['pv'] }, ['shop', 'db', 'disk']],
+  [{ kinds: ['Node'], name: 'one' }, ['one']],
+])('the keys that %o may select', ([selection, names]) => {
+  const keys = ['namespaces/shop', 'secrets/shop/db', 'secrets/default/other', 'persistentvolumes/disk', 'minions/one'];
+  const objects = keys.flatMap((key) => objectOfKey(`/registry/${key}`) ?? []);
+  expect(objects.filter((object) => mayBeSelected(object, selection)).map(({ name }) => name)).toEqual(names);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readMoment } from '../../../api/read/read-moment.ts';
+import { readMoment } from '../../../cli/backup/read-moment.ts';
 
 const now = Date.parse('2027-01-09T13:30:10Z');
 
