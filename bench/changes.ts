@@ -7,16 +7,26 @@ import { Agent, request } from 'undici';
 import { untilTrue } from '../test/e2e/harness/until.ts';
 import { applyGenerated, deleteAtEnd } from './by-slipway.ts';
 import { startInstallation } from './installation.ts';
-import { describeRun, inRounds, print, readFlags, removeOnSignals, writeResults } from './run-bench.ts';
+import { describeRun, inRounds, print, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 import { median } from './statistics.ts';
 
 /**
  * Measures what recording a cluster's changes costs: objects and bytes at rest, the API server's 99th percentile under load in turns with a
  * paused schedule, the worker's memory while the destination is away, and restores with and without the changes of that time.
  *
- *   npm run bench:changes -- --rounds 5 --idle 600 --away 600 --port 19420 --ui-port 19421
+ *   npm run bench:changes -- --only rest|latency|away --rounds 12 --idle 600 --away 600 --port 19420 --ui-port 19421
  */
-const flags = readFlags({ rounds: 5, seconds: 20, idle: 600, away: 600, rate: 200, objects: 5000, port: 19_420, 'ui-port': 19_421 });
+const flags = readFlags({
+  only: '',
+  rounds: 12,
+  seconds: 10,
+  idle: 600,
+  away: 600,
+  rate: 200,
+  objects: 5000,
+  port: 19_420,
+  'ui-port': 19_421,
+});
 const cluster = 'bench-changes';
 
 removeOnSignals();
@@ -60,62 +70,85 @@ async function write(): Promise<number> {
   return performance.now() - startedAt;
 }
 
-/** Writes at the rate, however slow the answers are. Returns their 99th percentile. */
-async function load(seconds: number): Promise<number> {
+/** Writes at the rate, however slow the answers are. Returns their milliseconds. */
+async function load(seconds: number): Promise<readonly number[]> {
   const [writes, startedAt]: [Promise<number>[], number] = [[], performance.now()];
   while (writes.length < seconds * flags.rate) {
     await delay(Math.max(0, startedAt + (writes.length * 1000) / flags.rate - performance.now()));
     writes.push(write());
     writes.at(-1)?.catch(() => undefined);
   }
-  return (await Promise.all(writes)).toSorted((a, b) => a - b)[Math.floor(writes.length * 0.99)] ?? Number.NaN;
+  return Promise.all(writes);
 }
 
-await delay(Math.min(60, flags.idle) * 1000);
-const atFirst = await countStored();
-await delay(flags.idle * 1000);
-const atRest = await countStored();
-const perDay = (what: keyof typeof atRest): number => Math.round(((atRest[what] - atFirst[what]) * 86_400) / flags.idle);
-const idle = { objectsPerDay: perDay('objects'), bytesPerDay: perDay('bytes') };
-print(`at rest: ${idle.objectsPerDay} objects and ${(idle.bytesPerDay / 1e6).toFixed(1)} MB a day (aimed at: at most 2000 and 5)`);
+const percentile = (all: readonly number[], share: number): number =>
+  all.toSorted((a, b) => a - b)[Math.floor(all.length * share)] ?? Number.NaN;
 
-await load(flags.objects / flags.rate);
-const rounds = await inRounds(flags.rounds, async () => {
-  await slipway('backup', 'schedule', cluster, '--pause');
-  await delay(3000);
-  const without = await load(flags.seconds);
+async function atRest() {
+  await delay(60_000);
+  const before = await countStored();
+  await delay(flags.idle * 1000);
+  const after = await countStored();
+  const perDay = (what: keyof typeof after): number => Math.round(((after[what] - before[what]) * 86_400) / flags.idle);
+  const idle = { objectsPerDay: perDay('objects'), bytesPerDay: perDay('bytes') };
+  print(`at rest: ${idle.objectsPerDay} objects and ${(idle.bytesPerDay / 1e6).toFixed(1)} MB a day (aimed at: at most 2000 and 5)`);
+  return { idle };
+}
+
+/** The percentile differs more between two turns than recording changes it. So there are many, each order comes as often, and all are pooled. */
+async function latency() {
+  await load(60);
+  const turns = { without: [] as (readonly number[])[], recorded: [] as (readonly number[])[] };
+  for (let turn = 0; turn < 2 * flags.rounds; turn += 1) {
+    const isRecorded = turn % 4 === 0 || turn % 4 === 3;
+    if (turn % 2 === 1) await slipway('backup', 'schedule', cluster, isRecorded ? '--resume' : '--pause');
+    if (isRecorded) await untilRecorded();
+    await load(3);
+    turns[isRecorded ? 'recorded' : 'without'].push(await load(flags.seconds));
+  }
   await slipway('backup', 'schedule', cluster, '--resume');
-  await untilRecorded();
-  await delay(3000);
-  return { without, recorded: await load(flags.seconds) };
-});
-const latency = median(rounds.map(({ recorded, without }) => recorded / without));
-print(`99th percentile, recorded over not: ${latency.toFixed(2)} (aimed at: at most 1.10)`);
-
-const [snapshot = ''] = /\d{8}-\d{6}-\w{6}/.exec((await slipway('backup', 'create', cluster)).output) ?? [];
-const before = written;
-// A file in its place, because the worker would create its own directory again.
-await rename(backups, `${backups}.away`).then(() => writeFile(backups, ''));
-const residentMiB = [(await installation.workerCost()).residentMiB];
-for (let tenth = 0; tenth < 10; tenth += 1) {
-  await load(flags.away / 10);
-  residentMiB.push((await installation.workerCost()).residentMiB);
+  const describe = (own: readonly (readonly number[])[]) => ({
+    p50: percentile(own.flat(), 0.5),
+    p99: percentile(own.flat(), 0.99),
+    turns: own.map((each) => Math.round(percentile(each, 0.99))),
+  });
+  const [without, recorded] = [describe(turns.without), describe(turns.recorded)];
+  say(JSON.stringify({ without, recorded }));
+  print(`99th percentile, recorded over not: ${(recorded.p99 / without.p99).toFixed(2)} (aimed at: at most 1.10)`);
+  return { without, recorded };
 }
-await rm(backups).then(() => rename(`${backups}.away`, backups));
-await untilRecorded();
-print(`the worker's MiB while the destination is away: ${residentMiB.map(Math.round).join(' ')}`);
 
-const moment = ['--at', new Date().toISOString()];
+async function away() {
+  await load(flags.objects / flags.rate);
+  const [snapshot = ''] = /\d{8}-\d{6}-\w{6}/.exec((await slipway('backup', 'create', cluster)).output) ?? [];
+  // A file in its place, because the worker would create its own directory again.
+  await rename(backups, `${backups}.away`).then(() => writeFile(backups, ''));
+  const [residentMiB, changes] = [[(await installation.workerCost()).residentMiB], flags.away * flags.rate];
+  for (let tenth = 0; tenth < 10; tenth += 1) {
+    await load(flags.away / 10);
+    residentMiB.push((await installation.workerCost()).residentMiB);
+  }
+  await rm(backups).then(() => rename(`${backups}.away`, backups));
+  await untilRecorded();
+  print(`the worker's MiB while the destination is away: ${residentMiB.map(Math.round).join(' ')}`);
+
+  const moment = ['--at', new Date().toISOString()];
+  const exports = await inRounds(3, async () => ({ without: await exporting(snapshot), replayed: await exporting(...moment) }));
+  const recoveries = await inRounds(2, async () => ({
+    without: await recovering('--backup', snapshot),
+    replayed: await recovering(...moment),
+  }));
+  for (const [name, timed] of Object.entries({ 'backup export': exports, recover: recoveries })) {
+    const ratio = median(timed.map(({ replayed, without }) => replayed / without));
+    print(`${name} with ${changes} changes, over one without: ${ratio.toFixed(2)} (aimed at: at most 2.00)`);
+  }
+  return { residentMiB, changes, exports, recoveries };
+}
+
 const exporting = async (...source: readonly string[]) =>
   (await slipway('backup', 'export', cluster, ...source, '--kind', 'cm', '--name', 'map-0')).seconds;
 const recovering = async (...source: readonly string[]) => (await slipway('recover', cluster, ...source, '--yes', '--skip-backup')).seconds;
-const exports = await inRounds(3, async () => ({ without: await exporting(snapshot), replayed: await exporting(...moment) }));
-const recoveries = await inRounds(2, async () => ({
-  without: await recovering('--backup', snapshot),
-  replayed: await recovering(...moment),
-}));
-for (const [name, timed] of Object.entries({ 'backup export': exports, recover: recoveries })) {
-  const ratio = median(timed.map(({ replayed, without }) => replayed / without));
-  print(`${name} with ${written - before} changes, over one without: ${ratio.toFixed(2)} (aimed at: at most 2.00)`);
+
+for (const [name, measure] of Object.entries({ rest: atRest, latency, away })) {
+  if (['', name].includes(flags.only)) await writeResults({ ...(await describeRun()), ...(await measure()) }, `changes-${name}`);
 }
-await writeResults({ ...(await describeRun()), idle, rounds, residentMiB, changes: written - before, exports, recoveries }, 'changes');

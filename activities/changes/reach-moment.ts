@@ -48,11 +48,12 @@ export async function play(reader: PieceReader, { backup, pieces, at }: Way, onC
     if ('problem' in read) unusable.set(piece, `${describeChanges(piece)} ${read.problem}`);
     if ('problem' in read || piece.from > revision) continue;
     const { changes, state } = read.content;
-    const later = changes.find((change) => change.at > at)?.revision ?? Infinity;
+    // A change that was heard late may be from before `at`, so the state is only known up to its earliest time.
+    const { revision: later = Infinity, earliest = Infinity } = changes.find((change) => change.at > at) ?? {};
     const inSnapshot = changes.findLast((change) => change.revision <= backup.etcd.revision);
     if (inSnapshot !== undefined && inSnapshot.at > at) snapshotAt = inSnapshot.at;
     for (const change of changes) if (change.revision > revision && change.revision < later) onChange(change);
-    [revision, until] = [Math.max(revision, Math.min(piece.to, later - 1)), Math.max(until, Math.min(piece.until, at))];
+    [revision, until] = [Math.max(revision, Math.min(piece.to, later - 1)), Math.max(until, Math.min(piece.until, at, earliest))];
     newest = state ?? newest;
     if (state !== undefined && state.at > backup.createdAt && state.at <= at) then = state;
   }

@@ -96,7 +96,8 @@ export class Recorder {
         if (isCompacted || head < to || isDatedAhead({ createdAt: until }, now())) {
           this.#cut();
           [this.#tape, isCompacted] = [new Tape({ cluster, chain: head, to: head, until: now() }), false];
-        } else if (head === to) this.#receive({ head, events: [] });
+        }
+        this.#tape.reconnect(head, now());
         report('watch', undefined);
         const ended = await watch.follow(via, { after: this.#tape.open.to, onAnswer: (answer) => this.#receive(answer) }, signal);
         [failures, isCompacted] = [0, ended === 'compacted'];

@@ -90,11 +90,12 @@ export function createRecorders(deps: Deps) {
       },
       collect: () => deps.collect(identity),
     });
+    const isRecorded = (): boolean => known.action === 'record';
     return new Recorder({
       ...deps,
       cluster: { name, uid },
       // A stopped recorder saves its last piece. The record of a cluster that is being recovered or deleted does not fit that.
-      state: { ...state, take: () => state.take().then((entry) => (known.action === 'record' ? entry : undefined)) },
+      state: { ...state, take: async () => (isRecorded() ? state.take().then((entry) => (isRecorded() ? entry : undefined)) : undefined) },
       members: () => joinedControlPlanes(known.seen.record.machines).map((machine) => sshTarget({ cluster: identity, machine })),
       newestSnapshot: (signal) => catalog.findRecent(identity, signal),
       recipient: () => deps.keys.ensureCurrent(),

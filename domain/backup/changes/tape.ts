@@ -14,6 +14,8 @@ export const tapeLimits = {
   bytes: 4 * 1024 * 1024,
   /** After a longer silence, the arrival of a change says too little about its time. */
   silenceMs: 10_000,
+  /** After a shorter break of the watch, a change counts as on time. */
+  breakMs: 1_000,
 } as const;
 
 /** Gives the answers of etcd's watch their times, and cuts them into pieces. Its caller supplies the clock. */
@@ -25,6 +27,7 @@ export class Tape {
   #waitsSince: number | undefined;
   /** True while it catches up with changes whose times are unknown. */
   #isBlind = false;
+  #isCatchingUp = false;
 
   /** @param last the piece to go on from */
   constructor(last: Pick<Piece, 'cluster' | 'chain' | 'to' | 'until'>) {
@@ -49,11 +52,12 @@ export class Tape {
     const at = Math.max(now, heardAt);
     const kept = events.filter((event) => event.revision > this.#open.to && weigh(event) !== 'noise');
     const turnsBlind = !this.#isBlind && kept.length > 0 && at - heardAt > tapeLimits.silenceMs;
-    const before = turnsBlind || this.#bytes >= tapeLimits.bytes ? this.cut(now) : undefined;
+    const before = turnsBlind || (kept.length > 0 && this.#bytes >= tapeLimits.bytes) ? this.cut(now) : undefined;
     this.#isBlind ||= turnsBlind;
+    const isLate = this.#isBlind || (this.#isCatchingUp && at - heardAt > tapeLimits.breakMs);
     for (const event of kept) {
       const { revision, key, value } = event;
-      this.#changes.push({ revision, at, key, ...(value && { value }), ...(this.#isBlind && { earliest: heardAt }) });
+      this.#changes.push({ revision, at, key, ...(value && { value }), ...(isLate && { earliest: heardAt }) });
       this.#bytes += key.length + (value?.length ?? 0);
       if (weigh(event) === 'change') this.hurry(at);
     }
@@ -61,7 +65,14 @@ export class Tape {
     const isCurrent = to >= head;
     this.#open = { ...this.#open, to, ...(isCurrent && { until: at }), ...(isCurrent && this.#isBlind && { since: at }) };
     this.#isBlind &&= !isCurrent;
+    this.#isCatchingUp &&= !isCurrent;
     return before;
+  }
+
+  /** Is told that a new watch begins, and of etcd's newest revision. */
+  reconnect(head: number, now: number): void {
+    this.#isCatchingUp = true;
+    if (head === this.#open.to) this.receive({ head, events: [] }, now);
   }
 
   /** Makes the open piece due as if it had a change. */

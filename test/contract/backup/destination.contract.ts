@@ -3,6 +3,12 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import type { BackupDestination } from '../../../activities/seams/backup-destination.ts';
+import { join } from 'node:path';
+import { createBackupKey } from '../../../activities/backup/backup-key.ts';
+import { createOutbox } from '../../../activities/changes/outbox.ts';
+import { sealPiece } from '../../../activities/changes/piece-format.ts';
+import { listPieces, readPieces } from '../../../activities/changes/stored-pieces.ts';
+import { scratchOfTest } from '../../scratch.ts';
 
 const { signal } = new AbortController();
 const quiet = { signal, onProgress: (): void => undefined };
@@ -50,6 +56,24 @@ export function describeDestination(create: () => Promise<BackupDestination>): v
     for (let time = 0; time < 2; time += 1) await destination.delete('order/a/3', signal);
     expect(await keys(destination, 'order/')).toEqual(['order/a/1', 'order/b/2']);
     expect(await keys(destination, 'nobody/')).toEqual([]);
+  });
+
+  test('pieces of recorded changes reach a backup destination at once, or from the outbox after its outage', async () => {
+    const [destination, key, cluster] = [await create(), createBackupKey(0), { name: 'recorded', uid: 'uid' }];
+    let isAway = true;
+    const put: BackupDestination['put'] = (...args) => (isAway ? Promise.reject(new Error('away')) : destination.put(...args));
+    const outbox = createOutbox(join(scratchOfTest(), 'outbox'), { ...destination, put });
+    const changes = [1, 2].map((revision) => ({ revision, at: revision, key: '/\u00FF', value: randomBytes(100_000) }));
+    for (const change of changes) {
+      const piece = { cluster, chain: 0, from: change.revision - 1, to: change.revision, since: 0, until: change.at };
+      await outbox.add(piece, await sealPiece(piece, { changes: [change] }, key), signal);
+      expect(await outbox.list(signal)).toHaveLength(isAway ? 1 : 0);
+      isAway = false;
+      await outbox.deliver(signal);
+    }
+    const access = { destination, signal };
+    const stored = await Array.fromAsync(readPieces(access, await listPieces(access, cluster), [key]));
+    expect(stored).toMatchObject(changes.map((change) => ({ content: { changes: [change] } })));
   });
 
   test('reading an object that the backup destination does not have returns undefined', async () => {

@@ -131,8 +131,16 @@ test('a killed worker, a lost member and an absent destination lose nothing', as
   await write(30);
   await worker.kill();
   await write(30);
+  const unheard = await delay(1100, Date.now());
   worker = await start();
   await untilHeard();
+  // A slow start makes a gap of it. A quick one must not claim to know that moment.
+  expect(
+    await reach(unheard).then(
+      ({ at }) => at,
+      () => 0,
+    ),
+  ).toBeLessThan(unheard);
   await etcd.members[0]?.destroy();
   await expect.poll(() => ask(url, 'range', { key: keyOf(0) })).toBeDefined();
   await write(30);

@@ -94,6 +94,15 @@ describe('a tape', () => {
     expect([tape.isDue(noon + 2 * SECOND), tape.isDue(noon + 5 * SECOND)]).toEqual([false, true]);
   });
 
+  test('knows that a change is older than its arrival only after a break of the watch', () => {
+    const tape = start();
+    tape.receive({ head: 1, events: [event(1)] }, noon + 3 * SECOND);
+    tape.reconnect(2, noon + 9 * SECOND);
+    tape.receive({ head: 2, events: [event(1), event(2)] }, noon + 9 * SECOND);
+    const { piece: cut, changes } = tape.cut(noon + 9 * SECOND) ?? {};
+    expect([cut?.since, changes?.map(({ earliest }) => earliest)]).toEqual([noon, [undefined, noon + 3 * SECOND]]);
+  });
+
   test('leaves a gap for changes that it has only caught up with, and none for an outage without any', () => {
     const tape = start();
     tape.receive({ head: 1, events: [event(1, '/registry/events/default/a')] }, noon + MINUTE);
