@@ -43,10 +43,7 @@ async function serve(): Promise<void> {
   const renewing = members.map(async ({ url }) => {
     while (await delay(1000 * Math.random(), true, ended).catch(() => false)) await ask(url, 'put', lease);
   });
-  const named = members.map((access, index) => [
-    `idle-${index}`,
-    [{ ...access, target: { ...access.target, machine: `m-${index}`, machineUid: `m-${index}` } }],
-  ]);
+  const named = members.map((access, index) => [`idle-${index}`, [access]]);
   const child = fork(import.meta.filename, process.argv.slice(2));
   child.send({ home, clusters: Object.fromEntries(named) });
   const [[cores]] = await Promise.all([once(child, 'message').finally(() => child.disconnect()), once(child, 'exit')]);

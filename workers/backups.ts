@@ -23,7 +23,6 @@ import { join } from 'node:path';
 import { Runtime } from '@temporalio/worker';
 import { createOutbox } from '../activities/changes/outbox.ts';
 import { createRecorders } from '../activities/changes/recorders.ts';
-import { createEtcdctlWatch } from '../activities/etcd/etcdctl-watch.ts';
 import type { Services } from '../activities/services/services.ts';
 import { collectCluster } from '../activities/backup/collect-contents.ts';
 import type { Inventory } from '../activities/hosts/inventory.ts';
@@ -59,7 +58,6 @@ export function composeRecorders(deps: Services & { readonly inventory: Inventor
     ...deps,
     collect: (cluster) => collectCluster(deps, cluster),
     requestSnapshot: async (cluster) => (await schedules.find(cluster))?.pausedNow === false && schedules.trigger(cluster),
-    watch: createEtcdctlWatch(deps.runner),
     // A home may serve several stores, each with its own destination.
     outbox: createOutbox(join(slipwayHome(process.env), 'outbox', deps.installation), deps.destination),
     warn: (message, facts) => Runtime.instance().logger.warn(message, facts),

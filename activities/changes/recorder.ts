@@ -4,7 +4,8 @@ import type { Snapshot } from '../../domain/backup/changes/coverage.ts';
 import type { Piece } from '../../domain/backup/changes/piece.ts';
 import { type Cut, Tape, tapeLimits, type WatchAnswer } from '../../domain/backup/changes/tape.ts';
 import type { BackupKey } from '../backup/backup-key.ts';
-import type { EtcdWatch } from '../etcd/etcdctl-watch.ts';
+import type { MemberRunner } from '../etcd/member-session.ts';
+import { watchMember } from '../etcd/watch-member.ts';
 import { takeTurns } from '../runtime/take-turns.ts';
 import type { BackupDestination } from '../seams/backup-destination.ts';
 import type { SshTarget } from '../seams/command-runner.ts';
@@ -15,7 +16,7 @@ import { listPieces } from './stored-pieces.ts';
 
 export type RecorderDeps = {
   readonly cluster: Piece['cluster'];
-  readonly watch: EtcdWatch;
+  readonly runner: MemberRunner;
   readonly outbox: Outbox;
   readonly destination: BackupDestination;
   readonly state: StateTracker;
@@ -83,25 +84,26 @@ export class Recorder {
   }
 
   async #follow(signal: AbortSignal): Promise<void> {
-    const { watch, members, report, now } = this.#deps;
+    const { runner, members, report } = this.#deps;
     let [turn, failures, isCompacted] = [0, 0, false];
+    const onHead = (head: number): number => {
+      const revision = this.#reconnect(head, isCompacted);
+      isCompacted = false;
+      return revision;
+    };
+    const onAnswer = (answer: WatchAnswer): void => {
+      this.#receive(answer);
+      failures = 0;
+      report('watch', undefined);
+    };
     while (!signal.aborted) {
       try {
         if (this.#cuts.length >= MOST_CUTS) await this.#seal(signal);
         this.#tape ??= await this.#resume(signal);
         const via = members().at(turn % members().length);
         if (via === undefined) throw new Error('no control-plane Machine has joined');
-        const head = await watch.head(via, signal);
-        const { cluster, to, until } = this.#tape.open;
-        if (isCompacted || head < to || isDatedAhead({ createdAt: until }, now())) {
-          this.#cut();
-          [this.#tape, isCompacted] = [new Tape({ cluster, chain: head, to: head, until: now() }), false];
-        }
-        this.#tape.reconnect(head, now());
-        report('watch', undefined);
-        const ended = await watch.follow(via, { after: this.#tape.open.to, onAnswer: (answer) => this.#receive(answer) }, signal);
-        [failures, isCompacted] = [0, ended === 'compacted'];
-        if (ended === 'silent') turn += 1;
+        if ((await watchMember(runner, via, { onHead, onAnswer }, signal)) === 'compacted') isCompacted = true;
+        else turn += 1;
       } catch (error) {
         if (signal.aborted) return;
         report('watch', error);
@@ -129,6 +131,18 @@ export class Recorder {
       if (etcd !== undefined) return new Tape({ cluster, chain: etcd.revision, to: etcd.revision, until: createdAt });
       await delay(Math.min(tickMs + waitedMs / 10, 60_000), undefined, { signal });
     }
+  }
+
+  /** Begins a new chain if the present one cannot go on. Returns the last revision that was heard. */
+  #reconnect(head: number, isCompacted: boolean): number {
+    const { cluster, now } = this.#deps;
+    let tape = this.#tape;
+    if (tape === undefined || isCompacted || head < tape.open.to || isDatedAhead({ createdAt: tape.open.until }, now())) {
+      this.#cut();
+      this.#tape = tape = new Tape({ cluster, chain: head, to: head, until: now() });
+    }
+    tape.reconnect(head, now());
+    return tape.open.to;
   }
 
   #receive(answer: WatchAnswer): void {

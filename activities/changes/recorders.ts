@@ -8,7 +8,7 @@ import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { type ClusterRecord, stateOf } from '../../stored/cluster-record.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { CollectedState } from '../backup/collect-contents.ts';
-import type { EtcdWatch } from '../etcd/etcdctl-watch.ts';
+import type { MemberRunner } from '../etcd/member-session.ts';
 import type { Services } from '../services/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { trackState } from './cluster-state.ts';
@@ -23,7 +23,7 @@ type Deps = Pick<Services, 'catalog' | 'destination' | 'keys' | 'host' | 'now'> 
   readonly collect: (cluster: ClusterIdentity) => Promise<CollectedState>;
   /** Starts a scheduled backup, unless one runs. Returns false if the schedule is paused or does not exist yet. */
   readonly requestSnapshot: (cluster: string) => Promise<boolean>;
-  readonly watch: EtcdWatch;
+  readonly runner: MemberRunner;
   readonly outbox: Outbox;
   /** True if this installation must leave the cluster alone. */
   readonly isHeld: (uid: string) => Promise<boolean>;

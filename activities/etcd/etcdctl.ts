@@ -1,4 +1,4 @@
-const pki = '/etc/kubernetes/pki/etcd';
+export const etcdPki = '/etc/kubernetes/pki/etcd';
 
 /** Command that asks the control-plane Machine's own etcd member, with that Machine's certificate. */
-export const etcdctl = `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${pki}/ca.crt --cert=${pki}/server.crt --key=${pki}/server.key`;
+export const etcdctl = `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${etcdPki}/ca.crt --cert=${etcdPki}/server.crt --key=${etcdPki}/server.key`;

@@ -76,11 +76,16 @@ export interface CommandRunner {
   ): Promise<CommandResult>;
   /**
    * Runs a command and streams its standard output to `onChunk`, with backpressure and without a size limit. Resolves with any exit code.
+   * `input` is streamed to its standard input meanwhile.
    */
   stream(
     target: SshTarget,
     script: string,
-    options: { readonly signal: AbortSignal; readonly onChunk: (chunk: Uint8Array) => Promise<void> },
+    options: {
+      readonly signal: AbortSignal;
+      readonly onChunk: (chunk: Uint8Array) => Promise<void>;
+      readonly input?: AsyncIterable<Uint8Array>;
+    },
   ): Promise<Omit<CommandResult, 'stdout'>>;
   /**
    * Runs a command and streams `input` to its standard input, without a size limit. Resolves as `run` does; rejects

@@ -70,8 +70,8 @@ export function createSshCommandRunner(options: SshCommandRunnerOptions): Comman
 
   return {
     run,
-    stream: async (target, script, { signal, onChunk }) => {
-      const { exitCode, stderr } = await transfer(target, script, { signal, onStdout: onChunk });
+    stream: async (target, script, { signal, onChunk, input }) => {
+      const { exitCode, stderr } = await transfer(target, script, { signal, onStdout: onChunk, ...defined({ stdinRest: input }) });
       return { exitCode, stderr };
     },
     send: (target, script, { signal, input }) => transfer(target, script, { signal, stdinRest: input }),

@@ -54,7 +54,8 @@ export class Tape {
     const turnsBlind = !this.#isBlind && kept.length > 0 && at - heardAt > tapeLimits.silenceMs;
     const before = turnsBlind || (kept.length > 0 && this.#bytes >= tapeLimits.bytes) ? this.cut(now) : undefined;
     this.#isBlind ||= turnsBlind;
-    const isLate = this.#isBlind || (this.#isCatchingUp && at - heardAt > tapeLimits.breakMs);
+    const isBatch = events[0]?.revision !== events.at(-1)?.revision;
+    const isLate = this.#isBlind || ((this.#isCatchingUp || isBatch) && at - heardAt > tapeLimits.breakMs);
     for (const event of kept) {
       const { revision, key, value } = event;
       this.#changes.push({ revision, at, key, ...(value && { value }), ...(isLate && { earliest: heardAt }) });

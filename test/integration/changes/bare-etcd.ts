@@ -1,7 +1,7 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeScratch } from '../../../activities/backup/scratch.ts';
-import type { SshTarget } from '../../../activities/seams/command-runner.ts';
+import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
 import { versions } from '../../../api/versions.mjs';
 import { runProgram } from '../../../config/run-program.mjs';
 import { serverTools } from '../../../workers/backups.ts';
@@ -10,33 +10,34 @@ import { type InProcessServer, startInProcessServer } from '../ssh/in-process-se
 
 export const tools = serverTools(versions.kubernetes);
 
-/** How a worker reaches an etcd member. */
-export type MemberAccess = Pick<InProcessServer, 'clientKey' | 'hostKey'> & { readonly target: SshTarget; readonly url: string };
-
-/** Starts an SSH server whose `etcdctl` asks the etcd at `url`, as a control plane's asks its own member. */
-export async function serveOverSsh(url: string, folder: string, name: string) {
-  const bin = join(folder, `${name}-bin`);
-  await mkdir(bin);
-  await writeFile(join(bin, 'etcdctl'), `#!/bin/sh\nshift 4\nexec ${tools.etcdctl} --endpoints=${url} "$@"\n`, { mode: 0o700 });
-  const server = await startInProcessServer({ env: { PATH: `${bin}:${process.env['PATH']}` } });
-  const { clientKey, hostKey, target } = server;
-  const access: MemberAccess = { url, clientKey, hostKey, target: { ...target, machine: name, machineUid: name } };
-  return { access, close: server.close };
-}
+/** How a worker reaches an etcd member. `pki` and `port` stand in for a control plane's. `url` needs no certificate. */
+export type MemberAccess = Pick<InProcessServer, 'clientKey' | 'hostKey' | 'target'> & Readonly<Record<'url' | 'pki' | 'port', string>>;
 
 /** Starts etcd members on loopback, each behind an SSH server. */
 export async function startBareEtcd(size: number, flags: readonly string[] = []) {
-  const ports = await findFreePorts(2 * size);
+  const ports = await findFreePorts(3 * size);
   const urls = ports.map((port) => `http://127.0.0.1:${port}`);
-  const peers = urls.slice(size).map((url, index) => `member-${index}=${url}`);
+  const peers = urls.slice(size, 2 * size).map((url, index) => `member-${index}=${url}`);
+  const { certificatePem, privateKeyPem } = await createCertificateAuthority({ commonName: 'localhost', now: Date.now() });
+  const files = Object.entries({ 'ca.crt': certificatePem, 'server.crt': certificatePem, 'server.key': privateKeyPem });
+  const tls = ['--cert-file=server.crt', '--key-file=server.key', '--trusted-ca-file=ca.crt', '--client-cert-auth'];
   const members = await Promise.all(
     urls.slice(0, size).map(async (url, index) => {
-      const [scratch, name, peer] = [await makeScratch(), `member-${index}`, urls[size + index]];
-      const own = [`--name=${name}`, `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`, `--listen-peer-urls=${peer}`];
-      const shared = [`--initial-advertise-peer-urls=${peer}`, `--initial-cluster=${peers.join()}`, '--unsafe-no-fsync', ...flags];
-      const etcd = await scratch.start('etcd', [tools.etcd, ...own, ...shared]);
-      const { access, close } = await serveOverSsh(url, scratch.folder, name);
+      const [scratch, peer, port] = [await makeScratch(), urls[size + index], String(ports[2 * size + index])];
+      await Promise.all(files.map(([name, text]) => writeFile(join(scratch.folder, name), text)));
+      const clients = [`--listen-client-urls=${url},https://127.0.0.1:${port}`, `--advertise-client-urls=${url}`, ...tls];
+      const own = [`--name=member-${index}`, `--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`];
+      const etcd = await scratch.start('etcd', [
+        tools.etcd,
+        ...own,
+        ...clients,
+        `--initial-cluster=${peers.join()}`,
+        '--unsafe-no-fsync',
+        ...flags,
+      ]);
+      const { clientKey, hostKey, target, close } = await startInProcessServer();
       await etcd.untilServing(() => ask(url, 'range', { key: btoa('health') }), 120, new AbortController().signal);
+      const access: MemberAccess = { url, port, pki: scratch.folder, clientKey, hostKey, target: { ...target, machineUid: port } };
       return { access, destroy: () => Promise.all([scratch[Symbol.asyncDispose](), close()]) };
     }),
   );

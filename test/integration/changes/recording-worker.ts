@@ -7,7 +7,7 @@ import { packBackup } from '../../../activities/backup/pack-backup.ts';
 import { makeScratch } from '../../../activities/backup/scratch.ts';
 import { createOutbox } from '../../../activities/changes/outbox.ts';
 import { createRecorders } from '../../../activities/changes/recorders.ts';
-import { createEtcdctlWatch } from '../../../activities/etcd/etcdctl-watch.ts';
+import { etcdPki } from '../../../activities/etcd/etcdctl.ts';
 import type { SshTarget } from '../../../activities/seams/command-runner.ts';
 import { createSshCommandRunner } from '../../../activities/ssh/command-runner.ts';
 import { HOSTS_BACKUP_SCHEDULE } from '../../../api/backup-schedule.ts';
@@ -37,11 +37,14 @@ export async function startRecordingWorker(home: string, clusters: Readonly<Reco
         machines.map(({ name }, index) => [`${identity.uid}/${name}`, clusters[identity.name]?.[index]]),
       ),
   );
-  const accessOf = (name: string): MemberAccess => required(members.values().find((each) => each?.target.machine === name));
+  const accessOf = (uid: string): MemberAccess => required(members.values().find((each) => each?.target.machineUid === uid));
   const runner = createSshCommandRunner({
     keys: { clientKey: async (_, uid) => accessOf(uid).clientKey.privateKey, hostKey: async (_, uid) => accessOf(uid).hostKey.publicKey },
   });
-  const targetOf = ({ clusterUid, machine }: SshTarget): SshTarget => required(members.get(`${clusterUid}/${machine}`)).target;
+  const redirect = ({ clusterUid, machine }: SshTarget, script: string) => {
+    const { target, pki, port } = required(members.get(`${clusterUid}/${machine}`));
+    return [target, script.replace('/2379', `/${port}`).replace(etcdPki, pki)] as const;
+  };
   const [stopped, secretsKeys, requested]: [AbortController, Record<string, string>, string[]] = [new AbortController(), {}, []];
   const outbox = createOutbox(join(home, 'outbox'), destination);
   let isKilled = false;
@@ -80,10 +83,10 @@ export async function startRecordingWorker(home: string, clusters: Readonly<Reco
       secrets: { ...sampleSecrets, secretsKeys },
     }),
     requestSnapshot: async (name) => requested.push(await takeSnapshot(name)) > 0,
-    watch: createEtcdctlWatch({
-      run: (via, ...rest) => runner.run(targetOf(via), ...rest),
-      stream: (via, ...rest) => runner.stream(targetOf(via), ...rest),
-    }),
+    runner: {
+      run: (via, script, options) => runner.run(...redirect(via, script), options),
+      stream: (via, script, options) => runner.stream(...redirect(via, script), options),
+    },
     outbox: { ...outbox, add: async (...piece) => (isKilled ? undefined : outbox.add(...piece)) },
     isHeld: async () => false,
     warn: () => undefined,
