@@ -9,15 +9,21 @@ import { applyGenerated, deleteAtEnd } from './by-slipway.ts';
 import { startInstallation } from './installation.ts';
 import { describeRun, inRounds, print, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 import { median } from './statistics.ts';
+import { setPriority } from 'node:os';
+import { localHome } from '../client/local/home.ts';
+import { runningRecord } from '../client/local/process-record.ts';
 
 /**
  * Measures what recording a cluster's changes costs: objects and bytes at rest, the API server's 99th percentile under load in turns with a
  * paused schedule, the worker's memory while the destination is away, and restores with and without the changes of that time.
  *
+ * The worker runs with `--nice`, because it is usually not on a control plane's computer. With 0 it competes for the same cores.
+ *
  *   npm run bench:changes -- --only rest|latency|away --rounds 12 --idle 600 --away 600 --port 19420 --ui-port 19421
  */
 const flags = readFlags({
   only: '',
+  nice: 19,
   rounds: 12,
   seconds: 10,
   idle: 600,
@@ -97,6 +103,8 @@ async function atRest() {
 
 /** The percentile differs more between two turns than recording changes it. So there are many, each order comes as often, and all are pooled. */
 async function latency() {
+  const { pid = 0 } = runningRecord(localHome({ SLIPWAY_HOME: root }), 'worker') ?? {};
+  for (const thread of await readdir(`/proc/${pid}/task`)) setPriority(Number(thread), flags.nice);
   await load(60);
   const turns = { without: [] as (readonly number[])[], recorded: [] as (readonly number[])[] };
   for (let turn = 0; turn < 2 * flags.rounds; turn += 1) {
@@ -115,7 +123,7 @@ async function latency() {
   const [without, recorded] = [describe(turns.without), describe(turns.recorded)];
   say(JSON.stringify({ without, recorded }));
   print(`99th percentile, recorded over not: ${(recorded.p99 / without.p99).toFixed(2)} (aimed at: at most 1.10)`);
-  return { without, recorded };
+  return { nice: flags.nice, without, recorded };
 }
 
 async function away() {
@@ -149,6 +157,6 @@ const exporting = async (...source: readonly string[]) =>
   (await slipway('backup', 'export', cluster, ...source, '--kind', 'cm', '--name', 'map-0')).seconds;
 const recovering = async (...source: readonly string[]) => (await slipway('recover', cluster, ...source, '--yes', '--skip-backup')).seconds;
 
-for (const [name, measure] of Object.entries({ rest: atRest, latency, away })) {
+for (const [name, measure] of Object.entries({ rest: atRest, away, latency })) {
   if (['', name].includes(flags.only)) await writeResults({ ...(await describeRun()), ...(await measure()) }, `changes-${name}`);
 }

@@ -45,9 +45,9 @@ export function createOutbox(path: string, destination: BackupDestination) {
   return {
     /** Returns the pieces that wait. */
     list,
-    async add(piece: Piece, sealed: Buffer, signal: AbortSignal): Promise<void> {
+    async add(piece: Piece, sealed: readonly Buffer[], signal: AbortSignal): Promise<void> {
       const put = (to: BackupDestination, key: string, limited: AbortSignal) =>
-        raceAbort(limited, to.put(key, Readable.from([sealed]), { signal: limited, ...quiet }));
+        raceAbort(limited, to.put(key, Readable.from(sealed), { signal: limited, ...quiet }));
       // If this fails, `deliver` tries again and reports why.
       if (
         kept === sent &&

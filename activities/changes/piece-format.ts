@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
-import { zstdCompress, zstdDecompress } from 'node:zlib';
+import { constants, zstdCompress, zstdDecompress } from 'node:zlib';
 import protobuf from 'protobufjs';
-import { addresseeOf, seal, SealedBoxError, unseal } from '../../api/secrets/sealed-box.ts';
+import { addresseeOf, SealedBoxError, sealInParts, unseal } from '../../api/secrets/sealed-box.ts';
 import { type Change, type Piece, pieceKey } from '../../domain/backup/changes/piece.ts';
 import type { BackupKey } from '../backup/backup-key.ts';
 
@@ -35,10 +35,19 @@ export class UnusablePieceError extends Error {
   }
 }
 
-/** The piece's name is authenticated too, so that it cannot stand in for another. */
-export async function sealPiece(piece: Piece, content: PieceContent, { publicKey }: Pick<BackupKey, 'publicKey'>): Promise<Buffer> {
-  const packed = await promisify(zstdCompress)(schema.encode(content).finish());
-  return Buffer.concat([Buffer.of(FORMAT), Buffer.from(seal(publicKey, packed, pieceKey(piece)), 'base64')]);
+/** Sealing uses a small window and few copies, because V8 answers ten megabytes of garbage with a full collection. */
+const frugal = { params: { [constants.ZSTD_c_windowLog]: 18 } };
+
+/** Returns the parts of a piece's object. Its name is authenticated too, so that it cannot stand in for another. */
+export async function sealPiece(
+  piece: Piece,
+  content: PieceContent,
+  { publicKey }: Pick<BackupKey, 'publicKey'>,
+): Promise<readonly Buffer[]> {
+  const bytes = content.changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0) + 48, 0);
+  const writer = Object.assign(protobuf.Writer.create(), { buf: Buffer.allocUnsafe(bytes) });
+  const packed = await promisify(zstdCompress)(schema.encode(content, writer).finish(true), frugal);
+  return [Buffer.of(FORMAT), ...sealInParts(publicKey, packed, pieceKey(piece))];
 }
 
 /** @throws UnusablePieceError */
@@ -49,7 +58,7 @@ export async function openPiece(piece: Piece, object: Buffer, keys: readonly Bac
   const key = keys.find((each) => each.keyId === keyId);
   if (key === undefined && keyId !== undefined) throw new UnusablePieceError(`need backup key ${keyId}`, false);
   try {
-    const packed = unseal(key?.privateKey ?? '', box.toString('base64'), pieceKey(piece));
+    const packed = unseal(key?.privateKey ?? '', box, pieceKey(piece));
     const { changes = [], state } = schema.toObject(schema.decode(await promisify(zstdDecompress)(packed)));
     return { changes, ...(state && { state }) };
   } catch (error) {

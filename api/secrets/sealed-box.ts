@@ -57,6 +57,11 @@ export function sealingPublicKey(privateKey: string | KeyObject): string {
  * @throws SealedBoxError if `publicKey` is not an X25519 key
  */
 export function seal(publicKey: string, plain: Uint8Array | string, context: string): string {
+  return Buffer.concat(sealInParts(publicKey, plain, context)).toString('base64');
+}
+
+/** Like `seal`, but returns the parts of the box, so that a large value is not copied. */
+export function sealInParts(publicKey: string, plain: Uint8Array | string, context: string): readonly Buffer[] {
   const recipient = readPublicKey(publicKey);
   const recipientBytes = exportPublicKey(recipient);
   const ephemeral = generateKeyPairSync('x25519');
@@ -69,8 +74,8 @@ export function seal(publicKey: string, plain: Uint8Array | string, context: str
   });
   const cipher = createCipheriv(CIPHER, key, nonce);
   cipher.setAAD(Buffer.concat([header, Buffer.from(context)]));
-  const ciphertext = Buffer.concat([cipher.update(plain), cipher.final()]);
-  return Buffer.concat([header, cipher.getAuthTag(), ciphertext]).toString('base64');
+  const ciphertext = [cipher.update(plain), cipher.final()];
+  return [header, cipher.getAuthTag(), ...ciphertext];
 }
 
 /** Returns the ID of the key that opens a box, in hexadecimal. Undefined: the bytes are no box. */
@@ -83,10 +88,10 @@ export function addresseeOf(box: Buffer): string | undefined {
  * Decrypts a box that `seal` made for this key and context.
  * @throws SealedBoxError if it is not a box, was altered, or is for another key or context
  */
-export function unseal(privateKey: string | KeyObject, sealed: string, context: string): Uint8Array {
+export function unseal(privateKey: string | KeyObject, sealed: string | Buffer, context: string): Uint8Array {
   const own = readPrivateKey(privateKey);
   const ownBytes = exportPublicKey(createPublicKey(own));
-  const box = Buffer.from(sealed, 'base64');
+  const box = typeof sealed === 'string' ? Buffer.from(sealed, 'base64') : sealed;
   if (box.length < HEADER_BYTES + TAG_BYTES || !box.subarray(0, MAGIC.length).equals(MAGIC)) {
     throw new SealedBoxError('the encrypted value has a format that this version of Slipway does not know; encrypt it again');
   }
