@@ -15,8 +15,8 @@ export async function checkChanges(
   { cluster, keys, signal }: Pick<PieceReader, 'keys' | 'signal'> & { readonly cluster: ListedBackup['cluster'] },
   within = { since: -Infinity, until: Infinity },
 ): Promise<CheckedChanges | undefined> {
-  // A further piece shows that the last one is missing.
-  await recorders.flush(cluster.name, Infinity, signal);
+  // A further piece shows that the last one is missing. A destination that takes none can still be checked.
+  await recorders.flush(cluster.name, Infinity, signal).catch(() => undefined);
   const reader = { destination, signal };
   const overlaps = ({ since = -Infinity, until }: { readonly since?: number; readonly until: number }): boolean =>
     until > within.since && since < within.until;

@@ -10,6 +10,7 @@ import { FinalError } from '../runtime/final-error.ts';
 import { decodeState } from './cluster-state.ts';
 import type { StateEntry } from './piece-format.ts';
 import { type PieceAccess, readPieces, type StoredPiece, usable } from './stored-pieces.ts';
+import { BackupKeyError } from '../backup/errors.ts';
 
 /** A snapshot, and what has to be done to it to get a cluster as it was at a moment. */
 export type Moment = {
@@ -31,6 +32,9 @@ export type Moment = {
 export class MomentNotCoveredError extends FinalError {
   override readonly name = 'MomentNotCoveredError';
 }
+
+/** A missing key makes every piece unusable. */
+const namedAtMost = 3;
 
 export type PieceReader = PieceAccess & { readonly keys: readonly BackupKey[] };
 type Way = { readonly backup: ListedBackup; readonly pieces: readonly StoredPiece[]; readonly at: number };
@@ -81,7 +85,10 @@ export async function reachLatest(reader: PieceReader, backup: ListedBackup, sto
   const beyond = describeChanges({ since: moment.at, until: recorded });
   const isShort =
     recorded - moment.at > tapeLimits.silenceMs || stored.some(({ from, until }) => from > moment.revision && until > moment.at);
-  return { ...moment, notes: [...unusable.values(), ...(isShort ? [`${beyond} cannot be used, because earlier ones are missing`] : [])] };
+  return {
+    ...moment,
+    notes: [...unusable.values().take(namedAtMost), ...(isShort ? [`${beyond} cannot be used, because earlier ones are missing`] : [])],
+  };
 }
 
 /** @throws MomentNotCoveredError */
@@ -103,9 +110,11 @@ export async function reachMoment(
         `the backups of cluster ${cluster} do not cover ${describeDateTime(at)}: ${reasons}. Nothing was changed. Run: slipway backup list cluster/${cluster}`,
       );
     }
+    const { id, keyId } = choice.backup;
+    if (!reader.keys.some((key) => key.keyId === keyId)) throw new BackupKeyError(`backup ${id} of cluster ${cluster}`, keyId, reader.keys);
     const { snapshotAt, unusable, ...moment } = await gather(reader, { ...choice, at });
     if (snapshotAt === undefined && unusable.size === 0) return { ...moment, notes };
-    notes.push(...unusable.values());
+    notes.push(...unusable.values().take(namedAtMost));
     pieces = pieces.filter((piece) => !unusable.has(piece));
     backups = backups.map((each) => (each === choice.backup ? { ...each, createdAt: snapshotAt ?? each.createdAt } : each));
   }

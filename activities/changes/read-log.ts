@@ -2,6 +2,7 @@ import type { BackupKey } from '../backup/backup-key.ts';
 import type { Services } from '../services/services.ts';
 import type { Recorders } from './recorders.ts';
 import { listPieces } from './stored-pieces.ts';
+import { reworded } from '../runtime/final-error.ts';
 
 export type LogDeps = Pick<Services, 'catalog' | 'destination'> & {
   readonly recorders: Pick<Recorders, 'flush' | 'observe' | 'lookAgain'>;
@@ -13,7 +14,11 @@ export async function readLog(
   cluster: { readonly name: string; readonly uid?: string },
   { until, keys, signal }: { readonly until: number; readonly keys: readonly BackupKey[]; readonly signal: AbortSignal },
 ) {
-  await recorders.flush(cluster.name, until, signal);
+  await recorders.flush(cluster.name, until, signal).catch((error: unknown) => {
+    // A full destination can still be read. Only whoever wants the latest moment would not notice what it lacks.
+    if (until !== Infinity || !(error instanceof Error)) return;
+    throw reworded(error, `the latest changes could not be saved: ${error.message}\nTo go without them, use --backup newest`);
+  });
   const reader = { destination, keys, signal };
   const [{ backups }, pieces] = await Promise.all([catalog.list(cluster, signal), listPieces(reader, cluster)]);
   return { reader, backups, pieces };

@@ -43,6 +43,9 @@ export type ReadPiece = { readonly piece: StoredPiece } & ({ readonly content: P
 /** Pieces and their bytes that are fetched ahead, because a bucket takes longer to answer than a piece to read. */
 const ahead = { pieces: 16, bytes: 8 * 1024 * 1024 };
 
+/** Twice the bytes that etcd may send at once. */
+const largestPiece = 512 * 1024 * 1024;
+
 /** Yields pieces in their order. Marks those that are damaged, and clears the mark of those that are not. */
 export async function* readPieces(access: PieceAccess, pieces: readonly StoredPiece[], keys: readonly BackupKey[]) {
   const fetching: Promise<ReadPiece>[] = [];
@@ -62,6 +65,7 @@ export async function* readPieces(access: PieceAccess, pieces: readonly StoredPi
 
 async function readPiece({ destination, signal }: PieceAccess, piece: StoredPiece, keys: readonly BackupKey[]): Promise<ReadPiece> {
   const key = pieceKey(piece);
+  if ((piece.bytes ?? 0) > largestPiece) return { piece, problem: 'are damaged' };
   const object = await destination.open(key, signal);
   if (object === undefined) return { piece, problem: 'are missing' };
   try {

@@ -15,6 +15,7 @@ const loginTimeoutMs = 4_000;
 const windowBytes = 4 * 1024 * 1024;
 /** A gRPC message begins with a flag and its length. */
 const PREFIX_BYTES = 5;
+const largestMessageMiB = 256;
 
 /**
  * Opens a gRPC session with the etcd member on a Machine, through SSH and with that Machine's certificate. It ends when the signal aborts.
@@ -83,6 +84,7 @@ async function* readMessages(stream: AsyncIterable<Buffer>): AsyncGenerator<Buff
       yield rest.subarray(PREFIX_BYTES, needed);
       rest = rest.subarray(needed);
     }
+    if (needed > largestMessageMiB * 2 ** 20) throw new Error(`etcd has answered with more than ${largestMessageMiB} MiB at once`);
     [chunks, bytes] = [[rest], rest.length];
   }
 }

@@ -124,6 +124,8 @@ test('each moment equals a read at its revision, also while a snapshot is taken,
   expect(restored.secrets.secretsKeys).toEqual({ 2: 'a new key' });
   expect(restored.revision).toBeGreaterThan(head() + 1_000_000);
   expect(worker.requested).toHaveLength(1);
+  const { reader, ...log } = await logUntil(until);
+  await expect(reachMoment({ ...reader, keys: [] }, { ...log, cluster: 'demo', at: until })).rejects.toThrow('with --key FILE');
 });
 
 test('a killed worker, a lost member and an absent destination lose nothing', async () => {
