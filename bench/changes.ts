@@ -9,7 +9,6 @@ import { applyGenerated, deleteAtEnd } from './by-slipway.ts';
 import { startInstallation } from './installation.ts';
 import { describeRun, inRounds, print, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 import { median } from './statistics.ts';
-import { setPriority } from 'node:os';
 import { localHome } from '../client/local/home.ts';
 import { runningRecord } from '../client/local/process-record.ts';
 
@@ -104,13 +103,14 @@ async function atRest() {
 /** The percentile differs more between two turns than recording changes it. So there are many, each order comes as often, and all are pooled. */
 async function latency() {
   const { pid = 0 } = runningRecord(localHome({ SLIPWAY_HOME: root }), 'worker') ?? {};
-  for (const thread of await readdir(`/proc/${pid}/task`)) setPriority(Number(thread), flags.nice);
+  // The worker has a session of its own, and Linux shares the cores between sessions first.
+  await writeFile(`/proc/${pid}/autogroup`, String(flags.nice));
   await load(60);
   const turns = { without: [] as (readonly number[])[], recorded: [] as (readonly number[])[] };
   for (let turn = 0; turn < 2 * flags.rounds; turn += 1) {
     const isRecorded = turn % 4 === 0 || turn % 4 === 3;
     if (turn % 2 === 1) await slipway('backup', 'schedule', cluster, isRecorded ? '--resume' : '--pause');
-    if (isRecorded) await untilRecorded();
+    await (isRecorded ? untilRecorded() : slipway('describe', 'cluster', cluster));
     await load(3);
     turns[isRecorded ? 'recorded' : 'without'].push(await load(flags.seconds));
   }
