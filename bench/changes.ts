@@ -100,6 +100,12 @@ async function atRest() {
   return { idle };
 }
 
+const describe = (own: readonly (readonly number[])[]) => ({
+  p50: percentile(own.flat(), 0.5),
+  p99: percentile(own.flat(), 0.99),
+  turns: own.map((each) => Math.round(percentile(each, 0.99))),
+});
+
 /** The percentile differs more between two turns than recording changes it. So there are many, each order comes as often, and all are pooled. */
 async function latency() {
   const { pid = 0 } = runningRecord(localHome({ SLIPWAY_HOME: root }), 'worker') ?? {};
@@ -115,11 +121,6 @@ async function latency() {
     turns[isRecorded ? 'recorded' : 'without'].push(await load(flags.seconds));
   }
   await slipway('backup', 'schedule', cluster, '--resume');
-  const describe = (own: readonly (readonly number[])[]) => ({
-    p50: percentile(own.flat(), 0.5),
-    p99: percentile(own.flat(), 0.99),
-    turns: own.map((each) => Math.round(percentile(each, 0.99))),
-  });
   const [without, recorded] = [describe(turns.without), describe(turns.recorded)];
   say(JSON.stringify({ without, recorded }));
   print(`99th percentile, recorded over not: ${(recorded.p99 / without.p99).toFixed(2)} (aimed at: at most 1.10)`);

@@ -49,11 +49,8 @@ export function createOutbox(path: string, destination: BackupDestination) {
       const put = (to: BackupDestination, key: string, limited: AbortSignal) =>
         raceAbort(limited, to.put(key, Readable.from(sealed), { signal: limited, ...quiet }));
       // If this fails, `deliver` tries again and reports why.
-      if (
-        kept === sent &&
-        (await withinTime(signal, patienceMs, (limited) => put(destination, pieceKey(piece), limited)).catch(() => false))
-      )
-        return;
+      const isTaken = () => withinTime(signal, patienceMs, (limited) => put(destination, pieceKey(piece), limited)).catch(() => false);
+      if (kept === sent && (await isTaken())) return;
       if (bytes > OUTBOX_BYTES) {
         throw new Error(`${path} has ${OUTBOX_BYTES / 1024 ** 3} GiB of changes that wait for ${destination.location}`);
       }

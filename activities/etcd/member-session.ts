@@ -40,14 +40,13 @@ export async function openMemberSession(runner: MemberRunner, via: SshTarget, si
     onBytes();
     far.write(chunk);
   };
-  void runner
+  const end = (error: unknown): void => {
+    problem ??= error;
+    for (const each of [session, socket, far]) each.destroy();
+  };
+  runner
     .stream(via, relay, { signal, input: far, onChunk })
-    .then(({ stderr }) => failure(stderr === '' ? 'it has closed the connection' : stderr))
-    .catch((error: unknown) => error)
-    .then((error) => {
-      problem ??= error;
-      for (const each of [session, socket, far]) each.destroy();
-    });
+    .then(({ stderr }) => end(failure(stderr || 'it has closed the connection')), end);
 
   /** Yields the answers to a call. They end with an error, also if the member loses its leader: it would otherwise look idle. */
   return async function* call(path: string, request: Uint8Array, { staysOpen = false } = {}): AsyncGenerator<Buffer, never> {
