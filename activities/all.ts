@@ -183,7 +183,7 @@ export function createActivities(services: Services, deps: Deps) {
       isOnHosts: async (cluster) => (await inventory.listOf(cluster)).length > 0,
     }),
 
-    ...createBackupActivities(onHosts, workerVersion),
+    ...createBackupActivities({ ...onHosts, recorders }, workerVersion),
     ...createBackupRequestActivities(restoring, restoring.etcdTools),
     ...createBackupScheduleActivities(services),
     ...createAuditLogActivities(services),

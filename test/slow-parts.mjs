@@ -52,7 +52,7 @@ export const slowParts = {
   repairs: full('remediation', 'node-problems', 'maintenance'),
   mirror: full('mirror'),
   'open-backups': full('open-backup', 'look-into-backup', 'clone-detached'),
-  moments: full('moments'),
+  moments: full('moments', 'hosts/moments'),
   backups: full('backup', 'backup-schedule', 'backup-survivor', 'which-backup', 'adopt', 'recover-refusals'),
   recoveries: full('recover-2-of-3', 'recover-from', 'recover-from-nothing', 'hosts/clone'),
   safeguards: full('safeguards', 'safeguards-later', 'own-encryption'),

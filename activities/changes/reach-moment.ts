@@ -87,7 +87,10 @@ export async function reachLatest(reader: PieceReader, backup: ListedBackup, sto
     recorded - moment.at > tapeLimits.silenceMs || stored.some(({ from, until }) => from > moment.revision && until > moment.at);
   return {
     ...moment,
-    notes: [...unusable.values().take(namedAtMost), ...(isShort ? [`${beyond} cannot be used, because earlier ones are missing`] : [])],
+    notes: [
+      ...unusable.values().take(namedAtMost),
+      ...(isShort ? [`${beyond} cannot be used, because they do not follow those before`] : []),
+    ],
   };
 }
 

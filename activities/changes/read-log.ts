@@ -1,8 +1,9 @@
 import type { BackupKey } from '../backup/backup-key.ts';
 import type { Services } from '../services/services.ts';
 import type { Recorders } from './recorders.ts';
-import { listPieces } from './stored-pieces.ts';
+import { listPieces, listRecent, usable } from './stored-pieces.ts';
 import { reworded } from '../runtime/final-error.ts';
+import type { ListedBackup } from '../../domain/backup/backup-view.ts';
 
 export type LogDeps = Pick<Services, 'catalog' | 'destination'> & {
   readonly recorders: Pick<Recorders, 'flush' | 'observe' | 'lookAgain'>;
@@ -22,4 +23,10 @@ export async function readLog(
   const reader = { destination, keys, signal };
   const [{ backups }, pieces] = await Promise.all([catalog.list(cluster, signal), listPieces(reader, cluster)]);
   return { reader, backups, pieces };
+}
+
+/** Returns the pieces that follow a snapshot, with what this worker has heard since, and why recording fails, if it does. */
+export async function readRecent({ destination, recorders }: LogDeps, { cluster, createdAt }: ListedBackup, signal: AbortSignal) {
+  const { open, problem } = await recorders.observe(cluster.name);
+  return { pieces: [...usable(await listRecent({ destination, signal }, cluster, createdAt, Date.now())), ...open], problem };
 }

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { findLatest } from '../../domain/backup/changes/coverage.ts';
 import type { Piece } from '../../domain/backup/changes/piece.ts';
-import { decideRecording, needsSnapshot } from '../../domain/backup/changes/recording.ts';
+import { decideRecording, findSetback, needsSnapshot } from '../../domain/backup/changes/recording.ts';
 import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
@@ -111,13 +111,15 @@ export function createRecorders(deps: Deps) {
     const { open, isHearing, chain } = recorder;
     if (open === undefined && chain !== undefined) return;
     const stored = newest === undefined ? [] : usable(await listRecent({ destination, signal }, cluster, newest.createdAt, now()));
-    const latest = newest && findLatest(newest, open === undefined ? stored : [...stored, open]);
+    const pieces = open === undefined ? stored : [...stored, open];
+    const [latest, setback] = newest === undefined ? [] : [findLatest(newest, pieces), findSetback(newest, pieces, now())];
+    report(known, 'setback', setback && new Error(setback));
     const isBased = open !== undefined && latest?.pieces.includes(open) === true;
     known.look = { at: now(), chain, isBased, until: latest?.until };
     known.lacking = isBased ? undefined : (known.lacking ?? { since: now(), requestedAt: -Infinity });
 
     const state = stateOf(record);
-    if (known.lacking === undefined || state === undefined || findBackupRefusal(state) !== undefined) return;
+    if (known.lacking === undefined || setback !== undefined || state === undefined || findBackupRefusal(state) !== undefined) return;
     if (!needsSnapshot({ newest, open: isHearing ? open : undefined, ...known.lacking }, now())) return;
     if (await raceAbort(signal, deps.requestSnapshot(cluster.name))) known.lacking.requestedAt = now();
   };

@@ -21,6 +21,9 @@ import type { SnapshotPart, TakenSnapshot } from '../seams/etcd-snapshots.ts';
 import type { Services } from '../services/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { onHostQueue } from '../runtime/placement.ts';
+import { findSetback } from '../../domain/backup/changes/recording.ts';
+import { type LogDeps, readRecent } from '../changes/read-log.ts';
+import { AdmissionRefusedError } from '../runtime/request-errors.ts';
 
 export type SnapshotTask = { readonly cluster: ClusterIdentity; readonly machine: Machine; readonly id: string };
 export type UploadTask = SnapshotTask & {
@@ -36,12 +39,19 @@ export type UploadTask = SnapshotTask & {
 type ChosenMembers = { readonly machine?: string; readonly survivors?: readonly SnapshotCandidate[]; readonly reasons: readonly string[] };
 
 /** Steps of a backup that need the Machines. Each is idempotent. */
-export function createBackupActivities(deps: Services & { readonly inventory: Inventory }, workerVersion: string) {
+export function createBackupActivities(deps: Services & LogDeps & { readonly inventory: Inventory }, workerVersion: string) {
   const { members, snapshots, destination, keys } = deps;
   const describeSurvivor = async ({ cluster, taken, survivor }: UploadTask): Promise<BackupHeader['survivor']> => {
     if (survivor === undefined) return undefined;
     const { backups } = await deps.catalog.list(cluster, cancellationSignal());
     return defined({ withoutLog: taken.withoutLog, behind: findAhead(backups, { ...survivor, revision: taken.etcd.revision }) });
+  };
+  /** Earlier backups that cannot be read must not prevent a new one. */
+  const requireNoSetback = async (cluster: ClusterIdentity, signal: AbortSignal): Promise<void> => {
+    const newest = await deps.catalog.findRecent(cluster, signal).catch(() => undefined);
+    const { pieces = [] } = (newest && (await readRecent(deps, newest, signal).catch(() => undefined))) ?? {};
+    const setback = newest && findSetback(newest, pieces, deps.now());
+    if (setback !== undefined) throw new AdmissionRefusedError(`no backup was taken, and earlier ones are unharmed: ${setback}`);
   };
   const pack = async (task: UploadTask): Promise<PackedBackup> => {
     const { id, createdAt, taken, origin } = task;
@@ -110,6 +120,7 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
     async uploadBackup(task: UploadTask): Promise<ListedBackup> {
       const key = backupKeyOf(task.cluster, task.id);
       const signal = cancellationSignal();
+      if (task.origin === 'scheduled') await requireNoSetback(task.cluster, signal);
       const packed = await pack(task);
       let first: unknown;
       const watched = <T>(work: Promise<T>): Promise<T> =>

@@ -24,8 +24,8 @@ import { findManaged } from '../temporal/find-managed.ts';
 import { findLatest, findSpans } from '../../domain/backup/changes/coverage.ts';
 import { keepChanges } from '../../domain/backup/changes/keep-changes.ts';
 import { checkChanges } from '../changes/check-changes.ts';
-import type { LogDeps } from '../changes/read-log.ts';
-import { listPieces, listRecent, removePieces, usable } from '../changes/stored-pieces.ts';
+import { type LogDeps, readRecent } from '../changes/read-log.ts';
+import { listPieces, removePieces, usable } from '../changes/stored-pieces.ts';
 
 /** Age after which an incomplete upload counts as abandoned, because the worker that wrote it must have died. */
 const abandonedMs = 24 * 3_600_000;
@@ -67,9 +67,7 @@ export function createBackupRequestActivities(
     await destination.delete(damageKeyOf(key), signal);
   };
   const observeRecording = async (newest: ListedBackup): Promise<Pick<BackupFacts, 'recording'>> => {
-    const { cluster, createdAt } = newest;
-    const { open, problem } = await recorders.observe(cluster.name);
-    const pieces = [...usable(await listRecent({ destination, signal: cancellationSignal() }, cluster, createdAt, now())), ...open];
+    const { pieces, problem } = await readRecent({ catalog, destination, recorders }, newest, cancellationSignal());
     if (pieces.length === 0 && problem === undefined) return {};
     return { recording: { lossMs: Math.max(0, now() - findLatest(newest, pieces).until), ...defined({ problem }) } };
   };

@@ -63,16 +63,16 @@ test('a BackupSchedule in the manifest backs up a real cluster, and can be liste
   await new Promise((resolve) => setTimeout(resolve, 65_000));
   expect((await list())[0]?.id).toBe(quietSince);
 
-  // A person can trigger a backup while the schedule is paused. The two newest backups are kept.
+  // A person can trigger a backup while the schedule is paused. The two newest backups are kept, and the first, which the recorded changes follow.
   await change('--trigger');
   const triggered = await newestAfter(quietSince);
   expect(await change('--resume')).toMatchObject({ pausedNow: false });
   const last = await newestAfter(triggered.id);
   const kept = await until('the older ones to be removed', async () => {
     const now = await list();
-    return now.length === 2 ? now : undefined;
+    return now.length === 3 ? now : undefined;
   });
-  expect(kept.every(({ id }) => id >= triggered.id)).toBe(true);
+  expect(kept.filter(({ id }) => id < triggered.id)).toEqual([first]);
   expect(last.id > triggered.id).toBe(true);
 
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);

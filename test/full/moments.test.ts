@@ -13,6 +13,7 @@ import { removeMachines } from '../e2e/harness/remove-machines.ts';
 import { until, untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines } from '../e2e/harness/views.ts';
+import { readInside } from '../e2e/harness/docker.ts';
 
 // These tests run in order on one cluster. Its schedule never comes, so every moment is reached through recorded changes.
 const [metricsPort] = await findFreePorts(1);
@@ -161,6 +162,19 @@ test('a second recovery goes to a moment before the first, and the moments betwe
   expect.soft((await slipway('backup', 'export', cluster, '--at', between, '--kind', 'cm')).stdout).toContain('name: between');
   expect.soft((await slipway('backup', 'changes', cluster, '--kind', 'cm', '--name', 'between')).stdout).toContain('created');
   expect.soft((await slipway('backup', 'list', cluster)).stderr.match(/--at reaches/g)?.length).toBeGreaterThanOrEqual(3);
+});
+
+test('an etcd that has lost its disk and runs again is not backed up, so a recovery brings back the last write', async () => {
+  await kubectl('create', 'configmap', 'last-write');
+  const [machine = ''] = await controlPlanes();
+  await readInside(machine, 'rm -rf /var/lib/etcd/member; pkill -KILL -x etcd');
+  const describe = () => installed().succeed(['describe', 'cluster', cluster, '-o', 'json']);
+  await untilTrue('the setback', async () => (await describe()).includes('etcd has gone back'), { timeoutMs: 180_000, everyMs: 2000 });
+  await slipway('backup', 'schedule', cluster, '--trigger');
+  await untilTrue('the refusal', async () => (await describe()).includes('no backup was taken'), { timeoutMs: 60_000 }).catch(note);
+  expect(await slipway('recover', cluster, '--yes')).toMatchObject({ code: 0 });
+  expect(await kubectl('get', 'configmap', '-o', 'name')).toContain('last-write');
+  await untilRecorded();
 });
 
 test('verify and a drill find a piece that was removed, and a new snapshot ends the gap', async () => {

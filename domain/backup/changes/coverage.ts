@@ -18,9 +18,6 @@ export type Base<S> = { readonly backup: S; readonly since: number };
 /** Pieces without a missing revision between them, and the snapshots among them, both oldest first. Two workers' pieces overlap. */
 export type Run<S> = Piece & { readonly pieces: readonly Piece[]; readonly bases: readonly Base<S>[] };
 
-/** A snapshot is dated before it begins, and a worker may need this long to begin it. */
-const DATING_MS = 60_000;
-
 /** Returns the runs, oldest first. */
 export function findRuns<S extends Snapshot>(backups: readonly S[], pieces: readonly Piece[]): readonly Run<S>[] {
   const runs: (Piece & { readonly pieces: Piece[] })[] = [];
@@ -39,8 +36,8 @@ function findBases<S extends Snapshot>(backups: readonly S[], run: Omit<Run<S>, 
     const { cluster, createdAt, etcd, damaged, moment } = backup;
     if (damaged !== undefined || moment !== undefined || cluster.uid !== run.cluster.uid) return [];
     if (etcd.revision < run.from || etcd.revision > run.to) return [];
-    // A restore by hand uses revisions again, so a snapshot from before the chain is of other data.
-    if (etcd.revision !== run.chain && createdAt < run.since - DATING_MS && run.from === run.chain) return [];
+    // An etcd that has lost its data uses revisions again, so a snapshot from before the chain is of other data.
+    if (etcd.revision !== run.chain && createdAt < run.since && run.from === run.chain) return [];
     const within = run.pieces.find(({ to }) => to >= etcd.revision);
     return [{ backup, since: Math.max(createdAt, within?.since ?? 0) }];
   });

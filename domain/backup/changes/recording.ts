@@ -3,8 +3,9 @@ import { type ClusterState, isInitialized } from '../../state/cluster-state.ts';
 import { isRecovering } from '../../state/recovery.ts';
 import { anyHost, servingHost } from '../../state/serving-host.ts';
 import { isBackupExpected, wantedSchedule } from '../wanted-schedule.ts';
-import type { Snapshot } from './coverage.ts';
+import { findRuns, type Snapshot } from './coverage.ts';
 import type { Piece } from './piece.ts';
+import { isDatedAhead } from '../backup-order.ts';
 
 type Decision = { readonly action: 'record' | 'wait' | 'forget'; readonly reasons: readonly string[] };
 
@@ -38,4 +39,18 @@ export function needsSnapshot({ newest, open, since, requestedAt }: Lack, now: n
   if (newest === undefined) return true;
   const isAboutToPass = open !== undefined && newest.etcd.revision > open.to && now - newest.createdAt < 60_000;
   return open !== undefined && !isAboutToPass;
+}
+
+/**
+ * Returns a message if etcd's revision has gone back since the newest snapshot. A recovery raises it, so etcd has begun again with an empty
+ * disk, or somebody has restored it. A scheduled backup of that would become the one that a recovery uses.
+ */
+export function findSetback(newest: Snapshot, all: readonly Piece[], now: number): string | undefined {
+  const pieces = all.filter(({ until }) => !isDatedAhead({ createdAt: until }, now));
+  const { chain } = findRuns([], pieces).at(-1) ?? {};
+  const start = pieces.reduce((first, piece) => (piece.chain === chain ? Math.min(first, piece.since) : first), Infinity);
+  const reached = pieces.reduce((most, piece) => (piece.chain !== chain && piece.until <= start ? Math.max(most, piece.to) : most), 0);
+  if (chain === undefined || chain === newest.etcd.revision || newest.createdAt >= start || reached <= chain) return undefined;
+  const cluster = `cluster/${newest.cluster.name}`;
+  return `etcd has gone back from revision ${reached} to ${chain}, as if it had lost its data. To get that back: slipway recover ${cluster}. To keep what etcd has now: slipway backup create ${cluster}`;
 }

@@ -25,7 +25,7 @@ test('a backup is restored in place, and no Pod restarts', async () => {
   const processes = await house.untilVolumesRead();
   await installed().succeed(['backup', 'create', house.cluster]);
   await writeTooLate(house.kubectl);
-  const said = await house.recover(['resetForReuse'], '--backup', 'newest');
+  const said = await house.recover(['resetForReuse']);
   [, wayBack = ''] = /to take this recovery back: .* --backup (\S+)/.exec(said) ?? [];
   await expectSentinels(house.kubectl);
   expect(await house.nodes()).toEqual(nodes);
@@ -35,7 +35,7 @@ test('a backup is restored in place, and no Pod restarts', async () => {
 
 test('the backup that an upgrade in place has taken brings the whole cluster back to its version', async () => {
   await house.apply(newestRelease);
-  expect(await house.recover(['installSoftware'], '--backup', 'newest')).toContain(`goes from ${newestRelease} to ${releaseBefore}`);
+  expect(await house.recover(['installSoftware'])).toContain(`goes from ${newestRelease} to ${releaseBefore}`);
   expect(await house.nodes()).toEqual(nodes);
   expect(await house.kubectl('get', '--raw', '/version')).toContain(releaseBefore);
   await expectSentinels(house.kubectl);
@@ -43,11 +43,8 @@ test('the backup that an upgrade in place has taken brings the whole cluster bac
   await house.kubectl('--namespace=kube-system', 'rollout', 'status', 'daemonset/kube-proxy', '--timeout=50s');
 });
 
-test('a control plane whose disk is new is recovered at its address with its last write, once its new key is confirmed', async () => {
+test('a control plane whose disk is new is recovered at its address, once its new key is confirmed', async () => {
   const { host = '', address = '' } = house.controlPlanes[0] ?? {};
-  const isRecorded = async () => /would lose the last \ds/.test(await installed().succeed(['describe', 'cluster', house.cluster]));
-  await untilTrue('changes to be recorded', isRecorded);
-  await house.kubectl('create', 'configmap', 'last-write');
   await lent.reinstall(host);
   expect(await installed().succeed(['describe', 'cluster', house.cluster])).toContain('NotRecoverable');
   expect((await installed().run(['backup', 'verify', house.cluster])).stderr).toContain('its host shows another host key');
@@ -57,7 +54,6 @@ test('a control plane whose disk is new is recovered at its address with its las
   const [, fingerprint = ''] = (await readInside(host, 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub')).split(' ');
   await installed().succeed(house.addHost(address, '--fingerprint', fingerprint));
   await house.recover(['runKubeadm']);
-  expect(await house.kubectl('get', 'configmap', '-o', 'name')).toContain('last-write');
   await expectSentinels(house.kubectl);
   await untilTrue('the same Nodes to be Ready', async () => (await house.nodes()).join() === nodes.join());
   await house.untilVolumesRead(house.holders.slice(1));

@@ -31,7 +31,7 @@ test('a backup is restored on the three control planes, which keep their Nodes a
   const processes = await house.untilVolumesRead();
   await installed().succeed(['backup', 'create', house.cluster]);
   await writeTooLate(house.kubectl);
-  await house.recover(['markNodeNotReady'], '--backup', 'newest');
+  await house.recover(['markNodeNotReady']);
   await expectSentinels(house.kubectl);
   expect(await house.nodes()).toEqual(nodes);
   expect(await house.untilVolumesRead()).toEqual(processes);

@@ -111,7 +111,7 @@ test('an in-place upgrade of one control plane and one worker Node can be aborte
   expect(undone.stderr).toContain('the point of no return was the start of kubeadm upgrade');
 
   // The backup from before the upgrade also makes a new cluster on the same hosts. Without --yes, `recover` only names it.
-  const { stderr: asked } = await installation.run(['recover', `cluster/${cluster}`, '--backup', 'newest']);
+  const { stderr: asked } = await installation.run(['recover', `cluster/${cluster}`]);
   const [, backup = ''] = /backup (\S+) is intact/.exec(asked) ?? [];
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
   expect(await installation.succeed(['host', 'list'])).not.toMatch(/in use|quarantined/);

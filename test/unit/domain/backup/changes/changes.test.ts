@@ -6,7 +6,7 @@ import { type EtcdEvent, objectOfKey, weigh } from '../../../../../domain/backup
 import { findMissing, keepChanges } from '../../../../../domain/backup/changes/keep-changes.ts';
 import { compareVersions, findMomentBefore, mayBeSelected } from '../../../../../domain/backup/changes/object-history.ts';
 import { type Piece, pieceKey, pieceOfKey } from '../../../../../domain/backup/changes/piece.ts';
-import { decideRecording, needsSnapshot } from '../../../../../domain/backup/changes/recording.ts';
+import { decideRecording, findSetback, needsSnapshot } from '../../../../../domain/backup/changes/recording.ts';
 import { type Cut, Tape } from '../../../../../domain/backup/changes/tape.ts';
 import { backupsToRemove } from '../../../../../domain/backup/retention.ts';
 import { recovering, running } from '../../recovery/recoveries.ts';
@@ -242,4 +242,18 @@ test.for<readonly [Parameters<typeof mayBeSelected>[1], readonly string[]]>([
   const keys = ['namespaces/shop', 'secrets/shop/db', 'secrets/default/other', 'persistentvolumes/disk', 'minions/one'];
   const objects = keys.flatMap((key) => objectOfKey(`/registry/${key}`) ?? []);
   expect(objects.filter((object) => mayBeSelected(object, selection)).map(({ name }) => name)).toEqual(names);
+});
+
+test('an etcd that begins again with an empty disk is a setback, until a recovery or a backup by hand', () => {
+  const later = (from: number, second: number) =>
+    piece(from, from + 90, { chain: from, since: noon + second * SECOND, until: noon + (second + 9) * SECOND });
+  const [before, emptied] = [piece(0, 20), later(1, 21)];
+  expect(findSetback(snapshot(15), [before, emptied], noon + HOUR)).toContain('from revision 20 to 1,');
+  expect(findLatest(snapshot(15), [before, emptied]).pieces).toEqual([before]);
+  expect([
+    findSetback(snapshot(15), [before, later(25, 21)], noon + HOUR),
+    findSetback(snapshot(15), [before, later(18, 18)], noon + HOUR),
+    findSetback(snapshot(15), [before, emptied, later(1e14, 40)], noon + HOUR),
+    findSetback(snapshot(25), [before, emptied], noon + HOUR),
+  ]).toEqual([undefined, undefined, undefined, undefined]);
 });
