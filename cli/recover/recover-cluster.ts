@@ -121,7 +121,7 @@ async function beginManaged(
   const backup = await checkBackup(session, wanted, flags);
   const found = await survey(session, state, backup, flags);
   tellOfBackup(backup, decide(state, { backup, survey: found }, flags), flags);
-  if (backup.reached !== undefined && flags.at === undefined && apiAnswers(found)) {
+  if (backup.reached !== undefined && backup.unusedChanges === undefined && flags.at === undefined && apiAnswers(found)) {
     writeWarning(`this is the latest moment, so it undoes no mistake. For that, find one for --at: slipway backup changes ${name}`);
   }
   if (!(await confirm(name, backup, flags))) return undefined;
