@@ -15,13 +15,15 @@ export async function checkChanges(
   { cluster, keys, signal }: Pick<PieceReader, 'keys' | 'signal'> & { readonly cluster: ListedBackup['cluster'] },
   within = { since: -Infinity, until: Infinity },
 ): Promise<CheckedChanges | undefined> {
-  // A further piece shows that the last one is missing. A destination that takes none can still be checked.
+  // A destination that takes no more pieces can still be checked.
   await recorders.flush(cluster.name, Infinity, signal).catch(() => undefined);
+  // What this worker has heard since shows that the last piece is missing.
+  const open = (await recorders.observe(cluster.name)).open.filter((piece) => piece.cluster.uid === cluster.uid);
   const reader = { destination, signal };
   const overlaps = ({ since = -Infinity, until }: { readonly since?: number; readonly until: number }): boolean =>
     until > within.since && since < within.until;
   const all = await listPieces(reader, cluster);
-  const faults = findMissing(all, now()).flatMap((span) => (overlaps(span) ? `${describeChanges(span)} are missing` : []));
+  const faults = findMissing([...all, ...open], now()).flatMap((span) => (overlaps(span) ? `${describeChanges(span)} are missing` : []));
   let [pieces, changes] = [0, 0];
   for await (const read of readPieces(reader, all.filter(overlaps), keys)) {
     // Retention may have removed an old piece since it was listed.
@@ -30,5 +32,5 @@ export async function checkChanges(
   }
   const more = faults.length > namedAtMost ? [`${faults.length - namedAtMost} more pieces cannot be used`] : [];
   if (faults.length > 0) recorders.lookAgain(cluster.uid);
-  return all.length === 0 ? undefined : { pieces, changes, faults: [...faults.slice(0, namedAtMost), ...more] };
+  return all.length + faults.length === 0 ? undefined : { pieces, changes, faults: [...faults.slice(0, namedAtMost), ...more] };
 }

@@ -191,9 +191,9 @@ test('verify and a drill find a piece that was removed, and a new snapshot ends 
   expect.soft(await slipway('backup', 'verify', cluster)).toMatchObject({ code: 60, stderr: expect.stringContaining('are missing') });
   const drill = await slipway('backup', 'drill', cluster);
   expect.soft([drill.code === 0, drill.stdout + drill.stderr]).toEqual([false, expect.stringContaining('are missing')]);
+  await untilRecorded();
   expect
     .soft((await slipway('backup', 'export', cluster, '--at', inGap)).stderr)
     .toMatch(/nearest moment before it is .* nearest after it is/);
   expect.soft((await slipway('backup', 'drill', cluster)).code).toBe(0);
-  await untilRecorded();
 });
