@@ -15,9 +15,9 @@ export async function checkChanges(
   { cluster, keys, signal }: Pick<PieceReader, 'keys' | 'signal'> & { readonly cluster: ListedBackup['cluster'] },
   within = { since: -Infinity, until: Infinity },
 ): Promise<CheckedChanges | undefined> {
-  // A destination that takes no more pieces can still be checked.
+  // Ignores a failed flush, because the pieces at a full or read-only destination can still be checked.
   await recorders.flush(cluster.name, Infinity, signal).catch(() => undefined);
-  // What this worker has heard since shows that the last piece is missing.
+  // The recorder's open piece begins where the last stored one ends, so `findMissing` also notices if that one is gone.
   const open = (await recorders.observe(cluster.name)).open.filter((piece) => piece.cluster.uid === cluster.uid);
   const reader = { destination, signal };
   const overlaps = ({ since = -Infinity, until }: { readonly since?: number; readonly until: number }): boolean =>

@@ -25,7 +25,7 @@ export async function readLog(
   return { reader, backups, pieces };
 }
 
-/** Returns the pieces that follow a snapshot, with what this worker has heard since, and why recording fails, if it does. */
+/** Returns the usable pieces since a snapshot, plus the open piece of this worker's recorder. `problem` is that recorder's current error. */
 export async function readRecent({ destination, recorders }: LogDeps, { cluster, createdAt }: ListedBackup, signal: AbortSignal) {
   const { open, problem } = await recorders.observe(cluster.name);
   return { pieces: [...usable(await listRecent({ destination, signal }, cluster, createdAt, Date.now())), ...open], problem };

@@ -46,7 +46,7 @@ export function createBackupActivities(deps: Services & LogDeps & { readonly inv
     const { backups } = await deps.catalog.list(cluster, cancellationSignal());
     return defined({ withoutLog: taken.withoutLog, behind: findAhead(backups, { ...survivor, revision: taken.etcd.revision }) });
   };
-  /** Earlier backups that cannot be read must not prevent a new one. */
+  /** Throws if etcd's revision has gone back. Skips the check if the destination cannot be read, so that this prevents no backup. */
   const requireNoSetback = async (cluster: ClusterIdentity, signal: AbortSignal): Promise<void> => {
     const newest = await deps.catalog.findRecent(cluster, signal).catch(() => undefined);
     const { pieces = [] } = (newest && (await readRecent(deps, newest, signal).catch(() => undefined))) ?? {};

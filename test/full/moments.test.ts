@@ -170,7 +170,7 @@ test('an etcd that has lost its disk and runs again is not backed up, so a recov
   await readInside(machine, 'rm -rf /var/lib/etcd/member; pkill -KILL -x etcd');
   const describe = () => installed().succeed(['describe', 'cluster', cluster, '-o', 'json']);
   await untilTrue('the setback', async () => (await describe()).includes('etcd has gone back'), { timeoutMs: 180_000, everyMs: 2000 });
-  // Until then, `describe` names only the key.
+  // `describe` reports a failed backup only once the backup key has been exported.
   await slipway('backup', 'key', 'export', '-f', join(installed().home.root, 'key.json'));
   await slipway('backup', 'schedule', cluster, '--trigger');
   await untilTrue('the refusal', async () => (await describe()).includes('no backup was taken'), { timeoutMs: 60_000 });

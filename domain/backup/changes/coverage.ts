@@ -36,7 +36,7 @@ function findBases<S extends Snapshot>(backups: readonly S[], run: Omit<Run<S>, 
     const { cluster, createdAt, etcd, damaged, moment } = backup;
     if (damaged !== undefined || moment !== undefined || cluster.uid !== run.cluster.uid) return [];
     if (etcd.revision < run.from || etcd.revision > run.to) return [];
-    // An etcd that has lost its data uses revisions again, so a snapshot from before the chain is of other data.
+    // Skips a snapshot that is older than the chain. An emptied etcd counts from 1 again, so its revision may match by chance.
     if (etcd.revision !== run.chain && createdAt < run.since && run.from === run.chain) return [];
     const within = run.pieces.find(({ to }) => to >= etcd.revision);
     return [{ backup, since: Math.max(createdAt, within?.since ?? 0) }];

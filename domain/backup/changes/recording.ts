@@ -42,8 +42,9 @@ export function needsSnapshot({ newest, open, since, requestedAt }: Lack, now: n
 }
 
 /**
- * Returns a message if etcd's revision has gone back since the newest snapshot. A recovery raises it, so etcd has begun again with an empty
- * disk, or somebody has restored it. A scheduled backup of that would become the one that a recovery uses.
+ * Returns a message if the latest chain began after the snapshot `newest`, and below a revision that an earlier chain had reached. Then
+ * etcd was emptied or restored by hand, because Slipway's recoveries raise the revision. Callers take no scheduled backup in that case,
+ * because `recover` would choose it over the good one.
  */
 export function findSetback(newest: Snapshot, all: readonly Piece[], now: number): string | undefined {
   const pieces = all.filter(({ until }) => !isDatedAhead({ createdAt: until }, now));

@@ -211,7 +211,7 @@ test('when all members are destroyed at once, a recovery has the last write that
   await Promise.all(etcd.members.map(({ destroy }) => destroy()));
   expect((await restore(await reach('latest'))).contents).toEqual(truth.get(head())?.contents);
 
-  // No later piece shows that the last one is missing.
+  // Removes the last piece. No stored piece follows it, so only the recorder's open piece reveals the gap.
   const known = await faults();
   for (const piece of (await logUntil(Infinity)).pieces.filter(({ to }) => to === head())) await rm(join(home, 'backups', pieceKey(piece)));
   expect(await faults()).toHaveLength((known?.length ?? 0) + 1);
