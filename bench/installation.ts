@@ -16,6 +16,7 @@ export const thisCheckout = fileURLToPath(new URL('..', import.meta.url));
 /** An installation of Slipway with a home, a Temporal server and a worker of its own, for one benchmark. */
 export type Installation = AsyncDisposable & {
   readonly root: string;
+  readonly env: NodeJS.ProcessEnv;
   readonly slipway: (...args: string[]) => Promise<Timed>;
   readonly client: Client;
   readonly workerCost: () => Promise<ProcessCost>;
@@ -35,6 +36,7 @@ export async function startInstallation(
   const connection = await Connection.connect({ ...readOwnerProfile(env), address: `127.0.0.1:${ports.port}`, channelArgs });
   return {
     root,
+    env,
     slipway,
     client: new Client({ connection, dataConverter: compactPayloads, interceptors: { workflow: [repeatEarlyQueries] } }),
     async workerCost() {

@@ -23,6 +23,11 @@ export function planWidth({ output }: PlanOutputFlags): number {
   return output === 'wide' ? Infinity : 100;
 }
 
+/** Returns the columns that `describe` may fill: those of COLUMNS or the terminal, else 120. */
+export function screenWidth(): number {
+  return Math.max(60, Number(process.env['COLUMNS']) || process.stdout.columns || 120);
+}
+
 /** Prints a command's result as JSON or YAML. Users' scripts rely on the keys, so do not rename them. */
 export async function writeValue(value: unknown, format: 'json' | 'yaml'): Promise<void> {
   if (format === 'json') return writeDocument(printableJson(JSON.stringify(value, undefined, 2)));

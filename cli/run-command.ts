@@ -1,7 +1,7 @@
 import { CommanderError } from 'commander';
 import { CliError } from '../client/errors.ts';
 import { explainRefusal } from '../client/temporal/refusal.ts';
-import { joinNames } from './arguments/other-names.ts';
+import { asOwnCommand, joinNames } from './arguments/other-names.ts';
 import { describeExitCodes, exitCodeOf } from './exit-codes.ts';
 import { explainError } from './explain-error.ts';
 import { buildProgram } from './program.ts';
@@ -18,8 +18,8 @@ export async function runCommand(words: readonly string[]): Promise<void> {
   // fail.
   if (words[0] === '__complete') return (await import('./completion/answer.ts')).answerCompletion(words.slice(1));
   try {
-    const program = await buildProgram(words);
-    await program.parseAsync([...joinNames(words)], { from: 'user' });
+    const own = joinNames(asOwnCommand(words));
+    await (await buildProgram(own)).parseAsync([...own], { from: 'user' });
   } catch (error) {
     process.exitCode = report((await explainRefusal(error)) ?? explainError(error));
   }

@@ -7,6 +7,7 @@ import { describeProblem } from '../api/read/manifest-problem.ts';
 import { parseFiles } from '../api/read/parse-files.ts';
 import { needsBackups } from '../domain/backup/wanted-schedule.ts';
 import { currentOperation } from '../domain/state/cluster-state.ts';
+import { isAtWork } from '../domain/state/operation.ts';
 import type { Owner } from '../domain/state/owner.ts';
 import { viewCluster, viewOperation } from '../domain/status/cluster-view.ts';
 import { currentActor } from './actor.ts';
@@ -21,7 +22,7 @@ import { sendApply } from './change/send-apply.ts';
 import { sendCommand } from './change/send-command.ts';
 import { startSimulatorFor } from './change/start-simulator.ts';
 import { InvalidManifestError, NotFoundError, NotSupportedError, SetupError } from './errors.ts';
-import { isAtRest } from './follow/at-rest.ts';
+import { awaitEnd } from './follow/await-end.ts';
 import { poll } from './follow/poll.ts';
 import { applyInventory } from './hosts/apply-inventory.ts';
 import { describeComing } from './hosts/plan-inventory.ts';
@@ -61,16 +62,16 @@ export function createClient(session: TemporalSession): Slipway {
 
     follow: ({ cluster, operationId }, { signal = new AbortController().signal, onProgress } = {}) =>
       poll(
-        { hasWorker: () => hasWorker(session), signal },
+        { hasWorker: () => hasWorker(session), signal, pause: (ms) => awaitEnd(session, { cluster, operationId }, { ms, signal }) },
         {
           async once() {
             const state = await fetchCluster(session, cluster);
             const operation = currentOperation(state, operationId);
             if (operation === undefined) throw new NotFoundError({ what: `cluster ${cluster} has no operation "${operationId}"` });
             onProgress?.(viewCluster(state));
-            return isAtRest(operation) ? viewOperation(cluster, operation) : undefined;
+            return isAtWork(operation) ? undefined : viewOperation(cluster, operation);
           },
-          pauseMs: () => 1000,
+          pauseMs: () => (onProgress === undefined ? 10_000 : 1000),
           silent: () => undefined,
           timedOut: { what: `${operationId} has not ended` },
         },

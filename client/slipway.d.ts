@@ -66,7 +66,16 @@ export type Operation = {
   readonly evidence: { readonly at: string; readonly error: string; readonly message: string } | null;
 };
 
-export type Replicas = { readonly name: string; readonly version: string; readonly replicas: number; readonly running: number };
+export type Replicas = {
+  readonly name: string;
+  /** The wanted version. */
+  readonly version: string;
+  readonly runningVersions: readonly string[];
+  readonly replicas: number;
+  readonly running: number;
+  /** null: Slipway cannot see the Machines. */
+  readonly available: number | null;
+};
 
 /** A cluster as `slipway get cluster NAME -o json` prints it, which has more keys. */
 export type Cluster = {
@@ -74,6 +83,12 @@ export type Cluster = {
   readonly uid: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly phase: string;
+  /** Whether its API serves. null: Slipway cannot tell. */
+  readonly available: boolean | null;
+  /** Why it is not available, such as "QuorumLost". */
+  readonly reason: string | null;
+  /** Kubernetes versions of its Nodes, oldest first. */
+  readonly runningVersions: readonly string[];
   readonly revision: number;
   readonly controlPlane: Replicas;
   readonly machineDeployments: readonly Replicas[];

@@ -110,8 +110,8 @@ export function createFleetActivities({ store, records, clusters, findResting, r
     },
 
     /** Returns the state of a fleet. If there is no such fleet, returns the names of those that exist. */
-    async loadFleet({ name }: { readonly name: string }): Promise<{ readonly state?: FleetState; readonly names?: readonly string[] }> {
-      const state = await readFleet(store, name);
+    async loadFleet({ name }: { readonly name?: string }): Promise<{ readonly state?: FleetState; readonly names?: readonly string[] }> {
+      const state = name === undefined ? undefined : await readFleet(store, name);
       return state === undefined ? { names: await listFleets(store) } : { state };
     },
 

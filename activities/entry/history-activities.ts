@@ -1,13 +1,19 @@
 import { defined } from '../../api/defined.ts';
-import { pageOf, type ClusterIncarnation, type JournalPage } from '../../domain/journal/journal-page.ts';
+import { pageOf, selectNewest, type ClusterCommands, type ClusterIncarnation, type JournalPage } from '../../domain/journal/journal-page.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import type { UndoTarget } from '../../domain/commands/undo.ts';
 import { chooseUndoTarget, revisionHistory } from '../../domain/commands/revision-history.ts';
 import { ClusterNotFoundError, RevisionNotFoundError } from '../runtime/request-errors.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
+import { isOpen } from '../../domain/state/operation.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
+
+const sideBySide = 100;
+/** A delete ends this long after its tombstone at most, unless it is interrupted. */
+const endingMs = 60_000;
 
 /** Reads a cluster's history from the store. The history outlives both the cluster and Temporal's retention period. */
-export function createHistoryActivities(deps: { readonly records: Pick<ClusterRecords, 'listByName' | 'readJournal' | 'listRevisions'> }) {
+export function createHistoryActivities(deps: { readonly records: Pick<ClusterRecords, 'list' | 'listEnded' | 'listByName' | 'readJournal' | 'listRevisions'> }) {
   const { records } = deps;
   const findIncarnation = async (name: string, wanted: string | undefined) => {
     const clusters = await records.listByName(name);
@@ -15,7 +21,28 @@ export function createHistoryActivities(deps: { readonly records: Pick<ClusterRe
     if (found !== undefined) return { uid: found.uid, clusters };
     throw new ClusterNotFoundError(`the store has no record of cluster ${name}${wanted === undefined ? '' : ` with the UID ${wanted}`}`);
   };
+  const readCommands = async (cluster: Omit<ClusterCommands, 'entries' | 'name'>): Promise<ClusterCommands> => {
+    const entries = await records.readJournal(cluster.uid, { withoutSteps: true });
+    const name = entries.find(({ subject }) => subject.startsWith('cluster/'))?.subject.split('/')[1] ?? cluster.uid;
+    return { ...cluster, name, entries };
+  };
   return {
+    /** Returns the newest commands and outages of all clusters. Reads no journal of a cluster that had ended before them. */
+    async listHistories(asked: { since: number; limit: number }): Promise<ReturnType<typeof selectNewest>> {
+      const all = await inBatches(await records.list(), sideBySide, ({ identity: { uid }, work }) =>
+        readCommands({ uid, open: work?.operations.filter(isOpen).map(({ id, phase }) => ({ id, phase })) ?? [] }),
+      );
+      const ended = (await records.listEnded()).filter(({ deletedAt }) => deletedAt + endingMs >= asked.since);
+      const found = [...all];
+      for (let from = 0; from < ended.length; from += sideBySide) {
+        const batch = ended.slice(from, from + sideBySide);
+        const latest = (batch[0]?.deletedAt ?? 0) + endingMs;
+        if (found.flatMap(({ entries }) => entries).filter(({ at }) => at > latest).length > asked.limit) break;
+        found.push(...(await Promise.all(batch.map((cluster) => readCommands({ ...cluster, open: [] })))));
+      }
+      return selectNewest(found, asked);
+    },
+
     /** @throws ClusterNotFoundError if the store has no cluster of this name, or none with this UID */
     async readHistory(request: {
       name: string;

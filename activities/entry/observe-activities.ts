@@ -52,6 +52,7 @@ export function createObserveActivities(deps: {
   const activities = {
     async observeCluster(request: {
       cluster: { identity: ClusterIdentity; allocation: ClusterAllocation };
+      components?: boolean;
       data?: boolean;
       volumes?: boolean;
       addons?: readonly Addon[];
@@ -66,7 +67,7 @@ export function createObserveActivities(deps: {
           readWorkloads({ workload, access, signal }, 'workloads' in addon ? addon.workloads : await workloadsIn(addon.resources)),
         ),
       });
-      const [apiServer, nodes, machines, backends, data, volumes, addons] = await Promise.all([
+      const [apiServer, nodes, machines, backends, components, data, volumes, addons] = await Promise.all([
         observe(async (signal) => {
           if (!(await workload.isReady(access, signal))) throw new Error(`no answer from ${access.server}`);
           return 'ready' as const;
@@ -80,11 +81,12 @@ export function createObserveActivities(deps: {
           })),
         ),
         observe((signal) => listApiServers(scope, signal)),
+        request.components === true ? observe((signal) => workload.listComponents(access, signal)) : undefined,
         request.data === true ? observeAll((signal) => readData(workload, access, signal)) : undefined,
         request.volumes === true ? observeAll((signal) => readVolumes({ workload, access, signal })) : undefined,
         request.addons && Promise.all(request.addons.map(observeAddon)),
       ]);
-      return { apiServer, nodes, machines, backends, ...defined({ data, volumes, addons }) };
+      return { apiServer, nodes, machines, backends, ...defined({ components, data, volumes, addons }) };
     },
   };
   return withRoutes(activities, { observeCluster: toReferredCluster });

@@ -23,6 +23,7 @@ import { type Router, ignoreAway, isOverSsh, toReferredCluster, withRoutes } fro
 import { createSshKey } from '../pki/ssh-keys.ts';
 import { lendKey } from '../hosts/host-of-machine.ts';
 import { type RunningSoftware, readSoftwareScript, parseOrigins, parseSoftware } from '../../domain/version/running-software.ts';
+import { crashesScript, podLogScript } from '../../domain/kubeadm/pod-logs.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 type MachineReference = SshReach & { readonly name: string; readonly uid: string };
@@ -112,9 +113,14 @@ export function createRequestActivities(
       return { sealed: seal(request.recipient, JSON.stringify(access), 'machine-access') };
     },
 
-    async readMachineLogs(request: MachineRequest & { unit: string; lines: number }): Promise<{ sealed: string }> {
+    /** `unit` is a systemd unit or a static Pod of the control plane. Without it, reads the static Pods that have crashed. */
+    async readMachineLogs(request: MachineRequest & { unit?: string; lines: number }): Promise<{ sealed: string }> {
       const target = sshTarget({ cluster: request.cluster.identity, machine: request.machine });
-      const script = `journalctl --no-pager --unit=${quote(request.unit)} --lines=${Math.trunc(request.lines)}`;
+      const [{ unit }, lines] = [request, Math.trunc(request.lines)];
+      const script =
+        unit === undefined
+          ? crashesScript(lines)
+          : (podLogScript(unit, lines) ?? `journalctl --no-pager --unit=${quote(unit)} --lines=${lines}`);
       const result = await runner.run(target, script, { signal: cancellationSignal(), timeoutMs: 15_000 });
       return { sealed: seal(request.recipient, scrub(result.stdout), 'logs') };
     },

@@ -21,6 +21,7 @@ import { createStoredProbes, type StoredProbes } from './stored-probes.ts';
 import { createPools, type Pools } from './pools.ts';
 import { createSshKey, type SshKey } from '../pki/ssh-keys.ts';
 import { podTrafficOf, type PodTraffic } from '../../domain/hosts/pod-encryption.ts';
+import { shareReads } from '../runtime/share-reads.ts';
 
 /** The user of a host: a cluster's Machine, or the cluster's load balancer if `machine` is undefined. Only it can release the host. */
 export type Claimant = { readonly cluster: ClusterIdentity; readonly machine?: string };
@@ -139,12 +140,12 @@ export function createInventory({
   };
   /** The hosts of the latest `list`. `findAt` takes only a name from them, so that a new SSH connection reads one host and not all. */
   let listed: readonly HostEntry[] = [];
-  const readAll = async () => {
+  const readAll = shareReads(async () => {
     const names = (await store.list('hosts/')).flatMap((key) => /^hosts\/([^/]+)\/host\.json$/.exec(key)?.[1] ?? []);
     const all = await readEach(names, findEntry);
     listed = all.intact;
     return all;
-  };
+  });
   const list: Inventory['list'] = async () => (await readAll()).intact;
   /** If the claim itself is damaged, it may be that of any cluster that names the host's address, or has a Machine without a host. */
   const mayBeOf = async (uid: string, name: string, own: readonly HostEntry[]): Promise<boolean> => {

@@ -15,8 +15,8 @@ export interface Store {
   /** Appends a line atomically, also when several processes append. Readers must skip empty lines and a truncated line. */
   appendLine(key: string, line: string): Promise<void>;
   delete(key: string): Promise<void>;
-  /** Lists keys that start with `prefix`, sorted. */
-  list(prefix: string): Promise<readonly string[]>;
+  /** Lists keys that start with `prefix`, sorted. `without` names folders directly below a `prefix` that ends with a slash. */
+  list(prefix: string, without?: ReadonlySetLike<string>): Promise<readonly string[]>;
 }
 
 /** Key-value access to a directory or database that may not have a store ID yet. */

@@ -37,10 +37,10 @@ function holds(text: string, id: string): boolean {
  * Returns all entries in the order of writing, one per ID. Skips invalid lines: an append failed there, for example on
  * a full disk, and its writer has repeated it.
  */
-export async function readJournal(store: Store, uid: string): Promise<readonly JournalEntry[]> {
+export async function readJournal(store: Store, uid: string, { withoutSteps = false } = {}): Promise<readonly JournalEntry[]> {
   const entries = new Map<string, JournalEntry>();
   for (const line of textOf(await store.get(journalKey(uid))).split('\n')) {
-    const entry = readEntry(line);
+    const entry = withoutSteps && line.includes('"kind":"step"') ? undefined : readEntry(line);
     if (entry !== undefined && !entries.has(entry.id)) entries.set(entry.id, entry);
   }
   return [...entries.values()];

@@ -18,6 +18,8 @@ import { encodeJson, parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 import { markDeleted, readDeletedAt, readTombstone, tombstoneKey } from './tombstones.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
+import { shareReads } from '../runtime/share-reads.ts';
 
 /** A live cluster whose newest record cannot be read. `name` is its UID if the store has lost the name too. */
 export type DamagedRecord = { readonly uid: string; readonly name: string; readonly version: number; readonly problem: string };
@@ -39,6 +41,8 @@ export type ClusterRecords = {
   list(): Promise<readonly ClusterRecord[]>;
   /** Like `list`, and also the clusters whose deletion or release has not reached its last phase, which removes their secrets. */
   listUnended(): Promise<readonly ClusterRecord[]>;
+  /** Lists the deleted and released clusters whose secrets are gone, newest first. */
+  listEnded(): Promise<readonly { readonly uid: string; readonly deletedAt: number }[]>;
   /** Lists the live clusters that `list` leaves out; with `name`, only those of that name. */
   listDamaged(name?: string): Promise<readonly DamagedRecord[]>;
   /** Saves `record` in place of a damaged one. The damaged bytes stay in the store, outside the cluster's records. */
@@ -72,7 +76,7 @@ export type ClusterRecords = {
   isDeleted(uid: string): Promise<boolean>;
   /** Appends entries to a cluster's journal and returns those that were new. Safe to retry, because readJournal drops duplicate IDs. */
   appendJournal(uid: string, ...entries: readonly JournalEntry[]): Promise<readonly JournalEntry[]>;
-  readJournal(uid: string): Promise<readonly JournalEntry[]>;
+  readJournal(uid: string, options?: { readonly withoutSteps?: boolean }): Promise<readonly JournalEntry[]>;
 };
 
 const VERSION_DIGITS = 12;
@@ -117,13 +121,19 @@ export function createClusterRecords(store: Store): ClusterRecords {
     return { ...live, ...tombstone };
   };
 
+  /** Clusters that have ended for good, so that a listing can skip their folders. The value is the time of their end, once it was read. */
+  const ended = new Map<string, number | undefined>();
+
+  const listKeys = shareReads(async () => new Set(await store.list('clusters/', ended)));
+
   /** Returns the UID of each live cluster with the key of its newest record. */
   const listLive = async ({ withEnding = false } = {}) => {
-    const keys = new Set(await store.list('clusters/'));
+    const keys = await listKeys();
     // The store lists keys in sorted order, so the last key of each cluster is its newest record.
     const newest = new Map([...keys].flatMap((key) => (RECORD_KEY.exec(key)?.slice(1) ?? []).map((uid) => [uid, key] as const)));
-    const isEnding = (uid: string): boolean => withEnding && keys.has(clusterKey(uid, 'secrets', 'pki'));
-    return [...newest].filter(([uid]) => !keys.has(tombstoneKey(uid)) || isEnding(uid));
+    const isDeleted = (uid: string): boolean => keys.has(tombstoneKey(uid));
+    for (const uid of newest.keys()) if (isDeleted(uid) && !keys.has(clusterKey(uid, 'secrets', 'pki'))) ended.set(uid, undefined);
+    return [...newest].filter(([uid]) => !ended.has(uid) && (withEnding || !isDeleted(uid)));
   };
 
   const list = async (options?: Parameters<typeof listLive>[0]): Promise<readonly ClusterRecord[]> => {
@@ -180,6 +190,12 @@ export function createClusterRecords(store: Store): ClusterRecords {
     load,
     list: () => list(),
     listUnended: () => list({ withEnding: true }),
+    async listEnded() {
+      await listLive();
+      const unread = [...ended].filter(([, deletedAt]) => deletedAt === undefined);
+      await inBatches(unread, 100, async ([uid]) => ended.set(uid, await readDeletedAt(store, uid)));
+      return [...ended].map(([uid, deletedAt = 0]) => ({ uid, deletedAt })).toSorted((a, b) => b.deletedAt - a.deletedAt);
+    },
     async listDamaged(name) {
       const uids =
         name === undefined
@@ -242,7 +258,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
     markDeleted: (...args) => markDeleted(store, ...args),
     isDeleted: async (uid) => (await readDeletedAt(store, uid)) !== undefined,
     appendJournal: (uid, ...entries) => appendJournal(store, uid, entries),
-    readJournal: (uid) => readJournal(store, uid),
+    readJournal: (...args) => readJournal(store, ...args),
   };
   return self;
 }

@@ -67,9 +67,9 @@ function createFileOperations(data: string, temporary: string): StoreValues {
       await guard(`append to ${key}`, () => appendWholeLine(pathOf(key), line));
     },
     delete: (key) => guard(`delete ${key}`, () => removeFile(pathOf(key))),
-    async list(prefix) {
+    async list(prefix, without) {
       assertStorePrefix(prefix);
-      const keys = await guard(`list ${prefix}`, () => listKeys(data, prefix));
+      const keys = await guard(`list ${prefix}`, () => listKeys(data, prefix, without));
       return keys.toSorted();
     },
   };
@@ -92,11 +92,12 @@ async function appendWholeLine(path: string, line: string): Promise<void> {
   await file.datasync();
 }
 
-async function listKeys(data: string, prefix: string): Promise<string[]> {
+async function listKeys(data: string, prefix: string, without?: ReadonlySetLike<string>): Promise<string[]> {
   const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1);
   const keys: string[] = [];
   const visit = async (parent: string): Promise<void> => {
     for (const entry of await readFolder(join(data, parent))) {
+      if (parent === prefix && without?.has(entry.name) === true) continue;
       const key = `${parent}${entry.name}`;
       if (entry.isDirectory()) {
         if (key.startsWith(prefix) || prefix.startsWith(`${key}/`)) await visit(`${key}/`);

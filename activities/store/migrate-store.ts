@@ -94,5 +94,5 @@ async function visitDocuments(
 
 /** Hides the lease, whose renewals would make a copy differ from its source. */
 function withoutLease(store: Store): StoreValues {
-  return { ...store, list: async (prefix) => (await store.list(prefix)).filter((key) => !key.startsWith(MIGRATION_LEASE)) };
+  return { ...store, list: async (...args) => (await store.list(...args)).filter((key) => !key.startsWith(MIGRATION_LEASE)) };
 }

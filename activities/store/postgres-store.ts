@@ -47,7 +47,8 @@ const APPEND = `
   insert into slipway_lines (key, line) values ($1, $2)`;
 
 /** SQL query for the keys with the prefix $1. "~" is the upper bound, because it sorts after every character that a key may contain. */
-const LIST = `select key from slipway_values where key >= $1 and key < $1 || '~' order by key`;
+const LIST = `select key from slipway_values where key >= $1 and key < $1 || '~'
+  and split_part(substr(key, length($1) + 1), '/', 1) not in (select unnest($2::text[])) order by key`;
 
 type ValueRow = { readonly value: Buffer; readonly lines: Buffer | null };
 
@@ -106,9 +107,9 @@ export async function openPostgresValues(
     async delete(key) {
       await runOn('delete', 'delete from slipway_values where key = $1', key);
     },
-    async list(prefix) {
+    async list(prefix, without = new Set()) {
       assertStorePrefix(prefix);
-      return (await run<{ key: string }>(`list ${prefix} in`, LIST, [prefix])).map(({ key }) => key);
+      return (await run<{ key: string }>(`list ${prefix} in`, LIST, [prefix, Iterator.from(without.keys()).toArray()])).map(({ key }) => key);
     },
     close: () => pool.end(),
   };

@@ -103,8 +103,8 @@ export const showValue = (path: readonly PropertyKey[], value: unknown): string 
     const isHarmless = typeof field === 'string' && HARMLESS_FIELDS.has(field);
     if (!isHarmless || typeof value !== 'string' || !SHORT_WORD.test(value)) return HIDDEN;
   }
-  // The name of a Secret is not secret, so fields ending in SecretRef are shown.
-  const named = path.some((part) => typeof part === 'string' && isSecretName(part) && !part.endsWith('SecretRef'));
+  // The name of a Secret is not secret, so references to one are shown.
+  const named = path.some((part) => typeof part === 'string' && isSecretName(part) && !/secret(Key)?Ref$/i.test(part));
   // YAML reads a password of digits as a number.
   if (named && typeof value === 'number' && value > 999) return HIDDEN;
   if (typeof value === 'string') {

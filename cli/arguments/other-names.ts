@@ -40,3 +40,11 @@ export function joinNames(words: readonly string[]): readonly string[] {
     return index > 0 && joins(index - 1) ? [] : [word];
   });
 }
+
+/** Rewrites `get hosts` and `get backups` to the commands that list them, and `help host add` to `host add --help`. */
+export function asOwnCommand(words: readonly string[]): readonly string[] {
+  const [first, second = '', ...rest] = words;
+  if (first === 'help' && rest.length > 0) return [second, ...rest, '--help'];
+  const listed = first === 'get' ? /^(host|backup)s?$/.exec(second)?.[1] : undefined;
+  return listed === undefined ? words : [listed, 'list', ...rest];
+}

@@ -1,9 +1,9 @@
 import { UsageError } from '../../client/errors.ts';
 
-export type ResourceKind = 'cluster' | 'machine' | 'operation' | 'remediation' | 'breakfix' | 'kubeconfig' | 'software' | 'fleet';
+export type ResourceKind = keyof typeof spellings;
 
 export function pluralOf(kind: ResourceKind): string {
-  return kind === 'kubeconfig' || kind === 'breakfix' || kind === 'software' ? kind : `${kind}s`;
+  return ['kubeconfig', 'manifest', 'breakfix', 'software'].includes(kind) ? kind : `${kind}s`;
 }
 
 export type ResourceArgument<Kind extends ResourceKind> = { readonly kind: Kind; readonly names: readonly string[] };
@@ -12,13 +12,16 @@ export type ResourceArgument<Kind extends ResourceKind> = { readonly kind: Kind;
  * Names by which the command line accepts each kind of object. As in kubectl: singular, plural, Cluster API's short names and full group
  * names.
  */
-const spellings: Readonly<Record<ResourceKind, readonly string[]>> = {
+const spellings = {
   cluster: ['cluster', 'clusters', 'cl', 'clusters.cluster.x-k8s.io'],
   machine: ['machine', 'machines', 'ma', 'machines.cluster.x-k8s.io'],
+  machinedeployment: ['machinedeployment', 'machinedeployments', 'md', 'pool', 'pools'],
+  kubeadmcontrolplane: ['kubeadmcontrolplane', 'kubeadmcontrolplanes', 'kcp'],
   operation: ['operation', 'operations', 'op'],
   remediation: ['remediation', 'remediations'],
   breakfix: ['breakfix', 'breakfixes'],
   kubeconfig: ['kubeconfig'],
+  manifest: ['manifest', 'manifests'],
   software: ['software'],
   fleet: ['fleet', 'fleets'],
 };

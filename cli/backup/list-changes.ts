@@ -11,18 +11,15 @@ import { writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { readKeyFile } from './key-file.ts';
 import { askWorker, conclude, itemsOf, listFields, type SelectionFlags, selectionOf } from './look-into-backup.ts';
-import { requireMoment } from './moment-argument.ts';
+import { requireBound } from './moment-argument.ts';
 import { UsageError } from '../../client/errors.ts';
 
 export type ChangesFlags = SelectionFlags & OutputFlags & { readonly since?: string; readonly until?: string };
 
-/** kubectl's --since takes a duration. */
-const orAgo = (text: string): string => (/^([\d.]+[smhd])+$/.test(text) ? `${text} ago` : text);
-
 export async function listChanges(cluster: string, flags: ChangesFlags): Promise<void> {
   const span = {
-    since: flags.since === undefined ? 0 : await requireMoment('--since', orAgo(flags.since)),
-    until: flags.until === undefined ? Date.now() : await requireMoment('--until', orAgo(flags.until)),
+    since: flags.since === undefined ? 0 : await requireBound('--since', flags.since),
+    until: flags.until === undefined ? Date.now() : await requireBound('--until', flags.until),
   };
   if (span.since > span.until) throw new UsageError({ what: '--since is later than --until', unchanged: 'nothing was sent' });
   const keyFile = flags.key === undefined ? undefined : await readKeyFile(flags.key);

@@ -21,6 +21,13 @@ export async function requireMoment(flag: string, text: string): Promise<number>
   });
 }
 
+/** Reads --since or --until. Beside a moment they take a duration, as in kubectl, or a day, which stands for its beginning. */
+export async function requireBound(flag: string, text: string): Promise<number> {
+  const { readMoment } = await import('./read-moment.ts');
+  const readings = [text, `${text} ago`, `${text} 00:00`];
+  return requireMoment(flag, readings.find((each) => readMoment(each, Date.now()) !== undefined) ?? text);
+}
+
 /** Reads --at, which takes the place of a backup's ID. @throws UsageError */
 export async function requireAt({ at }: { readonly at?: string }, id: string | undefined): Promise<number | undefined> {
   if (at === undefined) return undefined;

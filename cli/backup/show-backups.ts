@@ -10,6 +10,7 @@ import { renderColumns, renderFields } from '../render/table.ts';
 import { writeData, writeStory, writeWarning } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { wholeSeconds } from '../../domain/backup/changes/coverage.ts';
+import { listClusterNames } from '../../client/temporal/clusters.ts';
 
 export async function listBackups(cluster: string, output: OutputFormat): Promise<void> {
   const list = await withTemporal((session) => askBackups(session, 'listBackups', { cluster }));
@@ -32,9 +33,26 @@ export async function listBackups(cluster: string, output: OutputFormat): Promis
   for (const { key, reason } of list.unreadable) writeWarning(`${key}: ${reason}`);
 }
 
+export async function listAllBackups(output: OutputFormat): Promise<void> {
+  const lists = await withTemporal(async (session) => {
+    const all = [];
+    for (const names of Map.groupBy(await listClusterNames(session), (_, index) => Math.floor(index / 20)).values()) {
+      all.push(...(await Promise.all(names.map((cluster) => askBackups(session, 'listBackups', { cluster })))));
+    }
+    return all;
+  });
+  const [backups, unreadable] = [lists.flatMap((list) => list.backups), lists.flatMap((list) => list.unreadable)];
+  if (output === 'json' || output === 'yaml') await writeValue({ kind: 'BackupList', items: backups.map(viewBackup), unreadable }, output);
+  else if (output === 'name') for (const { id } of backups) writeData(`backup/${id}`);
+  else if (backups.length === 0) writeStory('no backups found');
+  else writeData(renderBackups({ backups }, output === 'wide', Date.now(), { ofAll: true }));
+  for (const { key, reason } of unreadable) writeWarning(`${key}: ${reason}`);
+}
+
 /** Returns a table with one line for each backup. */
-export function renderBackups({ backups }: BackupList, wide: boolean, now: number): string {
+export function renderBackups({ backups }: Pick<BackupList, 'backups'>, wide: boolean, now: number, { ofAll = false } = {}): string {
   return renderColumns(backups, {
+    ...(ofAll && { CLUSTER: ({ cluster }) => cluster.name }),
     ID: ({ id }) => id,
     AGE: (backup) => (isDatedAhead(backup, now) ? 'dated ahead' : formatAge(now - backup.createdAt)),
     ORIGIN: ({ origin }) => origin,

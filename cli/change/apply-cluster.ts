@@ -173,9 +173,10 @@ function describePlace(desired: DesiredCluster, host: string, flags: ApplyFlags)
   return `cluster ${desired.name} will run on provider host ${host}${why}${reach}`;
 }
 
-/** Prints the commands that a user typically needs after creating a cluster. */
+/** Prints the commands that a user typically needs after an apply. */
 export function tellNextCommands({ name: cluster, controlPlane }: DesiredCluster, applied: Applied, { detach }: ApplyFlags): void {
   if (applied === undefined || applied.result === 'unchanged') return;
+  const isCreate = applied.operationId.startsWith(`${cluster}-create-`);
   const installed = [toolPath('kubectl', { kubernetesVersion: controlPlane.version }), toolPath('kubectl')];
   const kubectl = installed.find((path) => existsSync(path)) ?? 'kubectl';
   const access = abilitiesOf(controlPlane.infrastructure).hasApi
@@ -187,6 +188,6 @@ export function tellNextCommands({ name: cluster, controlPlane }: DesiredCluster
   const commands =
     detach === true
       ? [`slipway watch cluster ${cluster}`, `slipway describe cluster ${cluster}`]
-      : [`slipway describe cluster ${cluster}`, ...access, `slipway delete cluster ${cluster}`];
+      : [`slipway describe cluster ${cluster}`, ...(isCreate ? [...access, `slipway delete cluster ${cluster}`] : [])];
   writeStory(renderNext(commands));
 }

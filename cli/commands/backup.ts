@@ -45,11 +45,12 @@ function registerShowing(command: Command): void {
     .command('list')
     .summary("list a cluster's backups, newest first")
     .description("Lists a cluster's backups, newest first. Works for deleted clusters too.")
-    .argument(...clusterArgument)
+    .argument('[cluster]', `${clusterArgument[1]} (default: all clusters that exist)`, clusterArgument[2])
     .addOption(outputOption(['table', 'wide', 'json', 'yaml', 'name']))
-    .action(async (cluster: string, { output }: { readonly output: OutputFormat }) =>
-      (await import('../backup/show-backups.ts')).listBackups(cluster, output),
-    );
+    .action(async (cluster: string | undefined, { output }: { readonly output: OutputFormat }) => {
+      const { listAllBackups, listBackups } = await import('../backup/show-backups.ts');
+      return cluster === undefined ? listAllBackups(output) : listBackups(cluster, output);
+    });
   command
     .command('describe')
     .summary("show a backup's details; needs no key")

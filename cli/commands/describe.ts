@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../client/errors.ts';
-import { parseOneResource } from '../arguments/resources.ts';
+import { parseNameOrResource } from '../arguments/resources.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
 
 type DescribeFlags = {
@@ -17,7 +17,7 @@ export function register(command: Command): void {
       'Shows a cluster as a tree: control plane and workers, their Machines with their conditions, and running operations.\n' +
         'Or shows one machine, with its annotations and conditions.',
     )
-    .argument('<cluster...>', 'cluster NAME or cluster/NAME; machine NAME or machine/NAME')
+    .argument('<cluster...>', 'NAME, cluster NAME or cluster/NAME; machine NAME or machine/NAME')
     .option('--cluster <name>', 'the cluster of a machine')
     .option('--show-conditions <which>', 'also list all conditions: "all", or of one object, "Machine/NAME"', 'none')
     .addOption(
@@ -27,7 +27,7 @@ export function register(command: Command): void {
     )
     .addOption(outputOption())
     .action(async (args: readonly string[], { showConditions, grouping, output, cluster }: DescribeFlags) => {
-      const { kind, name } = parseOneResource(args, ['cluster', 'machine']);
+      const { kind, name } = parseNameOrResource(args, ['cluster', 'machine']);
       if (kind === 'machine') return (await import('../describe/describe-machine.ts')).describeMachine({ name, cluster, output });
       if (cluster !== undefined) throw new UsageError({ what: '--cluster applies only to a machine' });
       const { describeCluster } = await import('../describe/describe-cluster.ts');

@@ -24,10 +24,12 @@ type GetFlags = KubeconfigFlags & {
 export function register(command: Command): void {
   command
     .description(
-      'Lists clusters, machines, operations, remediations of unhealthy machines, machines in breakfix, or the versions that machines run,\n' +
-        "or prints a cluster's kubeconfig. Accepts singular and plural, short names (cl, ma, op) and KIND/NAME.",
+      'Lists clusters, their pools of workers, machines, operations, remediations of unhealthy machines, machines in breakfix, or the\n' +
+        "versions that machines run. Or prints a cluster's kubeconfig or manifest.\n" +
+        'Accepts singular and plural, short names (cl, md, kcp, ma, op) and KIND/NAME. `get hosts` is `host list`, and `get backups` is\n' +
+        '`backup list`.',
     )
-    .argument('<kind>', 'clusters, machines, operations, remediations, breakfix, software or kubeconfig; or KIND/NAME')
+    .argument('<kind>', 'clusters, machinedeployments, machines, operations, remediations, breakfix, software, kubeconfig or manifest; or KIND/NAME')
     .argument('[names...]', 'list only the objects with these names')
     .addOption(outputOption(outputFormats))
     .option('--no-headers', 'tables: leave out the header line')
@@ -55,7 +57,7 @@ export function register(command: Command): void {
     .action(async (first: string, rest: readonly string[], flags: GetFlags) => {
       const { kind, names } = parseResources(
         [first, ...rest],
-        ['cluster', 'machine', 'operation', 'remediation', 'breakfix', 'software', 'kubeconfig'],
+        ['cluster', 'machinedeployment', 'kubeadmcontrolplane', 'machine', 'operation', 'remediation', 'breakfix', 'software', 'kubeconfig'],
       );
       if (kind === 'kubeconfig') refuseFlags(flags, listFlags, 'does not apply to kubeconfig');
       else refuseFlags(flags, kubeconfigFlags, 'applies only to kubeconfig');

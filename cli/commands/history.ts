@@ -20,6 +20,7 @@ type HistoryFlags = {
   readonly uid?: string;
   readonly operation?: string;
   readonly limit: number;
+  readonly since?: string;
   readonly timeline?: string | true;
   readonly output: OutputFormat;
 };
@@ -27,26 +28,35 @@ type HistoryFlags = {
 export function register(command: Command): void {
   command
     .description(
-      "Shows a cluster's history: every accepted command and every step, with start, duration, attempts, user and result.\n" +
-        "Reads the store's journal, so it works for deleted clusters too.",
+      "Shows a cluster's history: every accepted command, step and outage, with start, duration, attempts, user and result.\n" +
+        "Reads the store's journal, so it works for deleted clusters too.\n" +
+        'Without a name, shows the commands and outages of all clusters.',
     )
-    .argument('<cluster...>', 'cluster NAME, cluster/NAME or NAME; or fleet NAME')
+    .argument('[cluster...]', 'cluster NAME, cluster/NAME or NAME; or fleet NAME')
     .option('--uid <uid>', 'choose among clusters that had the same name (default: the newest)')
     .option('--operation <id>', 'show only this operation, such as demo-create-1')
+    .option('--since <time>', 'show only what has gone on since then: "24h", "yesterday", "2027-01-09 12:00"')
     .option('--limit <count>', 'number of journal entries to show, counted from the newest', countArgument(1), 500)
     .option('--timeline [file]', 'write an HTML timeline of the operations ("-": to standard output; default: NAME-timeline.html)')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))
     .action(async (args: readonly string[], flags: HistoryFlags) => {
+      const since = flags.since === undefined ? 0 : await (await import('../backup/moment-argument.ts')).requireBound('--since', flags.since);
+      if (args.length === 0) {
+        refuseFlags(flags, ['uid', 'operation', 'timeline'], "needs a cluster's name");
+        return (await import('../history/all-histories.ts')).showAllHistories({ since, limit: flags.limit }, flags.output);
+      }
       const { kind, name } = parseNameOrResource(args, ['cluster', 'fleet']);
       if (kind === 'fleet') {
-        refuseFlags(flags, ['uid', 'operation', 'timeline'], 'applies only to a cluster');
+        refuseFlags(flags, ['uid', 'operation', 'timeline', 'since'], 'applies only to clusters');
         return (await import('../fleet/steer-fleet.ts')).showFleetHistory(name, flags);
       }
       const { uid, operation, limit } = flags;
       const history = await withTemporal((session) => fetchHistory(session, { name, limit, ...defined({ uid, operation }) }));
       if (operation !== undefined && history.items.length === 0) throw noSuchOperation(name, operation);
-      await print(history, flags);
-      tellOfOthers(history, flags);
+      const items = history.items.filter(({ startedAt, endedAt = startedAt, outcome }) => endedAt >= since || outcome === 'running');
+      const shown = { ...history, items, earlier: items.length < history.items.length ? 0 : history.earlier };
+      await print(shown, flags);
+      tellOfOthers(shown, flags);
     });
 }
 

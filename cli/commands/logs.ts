@@ -13,9 +13,9 @@ type LogsFlags = { readonly unit: string; readonly lines: number; readonly clust
 
 export function register(command: Command): void {
   command
-    .description("Prints the end of a systemd unit's journal on a machine.")
+    .description("Prints the end of a systemd unit's journal on a machine, or of the log of a control plane's static Pod.")
     .argument('<machine...>', 'MACHINE, machine MACHINE or machine/MACHINE')
-    .option('--unit <unit>', 'systemd unit', 'kubelet')
+    .option('--unit <unit>', 'systemd unit, or kube-apiserver, kube-controller-manager, kube-scheduler or etcd', 'kubelet')
     .option('--lines <count>', 'number of lines to print', countArgument(1), 200)
     .option('--cluster <name>', 'the cluster of the machine')
     .action(async (args: readonly string[], flags: LogsFlags) => {

@@ -16,8 +16,8 @@ export function register(command: Command): void {
   command
     .description(
       'Shows whether Temporal and the worker run and answer, and whether as a service: addresses, process ids, versions.\n' +
-        'Exits with 1 if one of them does not answer, if a stored cluster or fleet is not managed, or if a cluster on hosts or in a cloud\n' +
-        'has no usable backup, or its key was never exported.\n' +
+        'Exits with 1 if one of them does not answer, if a cluster does not serve, if a stored cluster or fleet is not managed, or if a\n' +
+        'cluster on hosts or in a cloud has no usable backup, or its key was never exported.\n' +
         'Or shows the waves and clusters of a fleet. Exits with 1 while it has waves left.',
     )
     .argument('[fleet...]', 'fleet NAME or fleet/NAME')

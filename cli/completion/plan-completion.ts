@@ -4,7 +4,7 @@ import { kindNamed } from '../arguments/resources.ts';
 
 export type Candidate = { readonly value: string; readonly description?: string };
 
-export type NameKind = 'cluster' | 'machine' | 'operation' | 'owner' | 'target' | 'host';
+export type NameKind = 'cluster' | 'machine' | 'operation' | 'owner' | 'target' | 'host' | 'backup' | 'fleet' | 'machinedeployment' | 'kubeadmcontrolplane';
 
 /** The candidates that shell completion offers for the word at the cursor. */
 export type Completion = {
@@ -103,13 +103,19 @@ function completeFlag(place: Place, current: string): Completion {
   };
 }
 
-function completeValue(flag: Option, { cluster }: Place): Completion {
+function completeValue(flag: Option, { cluster, operands }: Place): Completion {
   if (flag.argChoices !== undefined) return oneOf(flag.argChoices);
   if (/<file(\.\.\.)?>/.test(flag.flags)) return { ...nothing, files: true };
   if (flag.long === '--cluster') return namesOf('cluster');
   if (flag.long === '--machine') return namesOf('machine', '', cluster);
+  if (flag.long === '--backup') return backupsOf(operands);
   if (flag.long === '--host') return namesOf('host');
   return flag.long === '--operation' ? namesOf('operation', '', cluster) : nothing;
+}
+
+function backupsOf(operands: readonly string[]): Completion {
+  const cluster = operands.at(-1)?.split('/').at(-1);
+  return cluster === undefined ? nothing : namesOf('backup', '', cluster);
 }
 
 function subcommands(command: Command): Completion['candidates'] {
@@ -130,7 +136,7 @@ function completeArgument(argument: Argument, { operands, cluster }: Place, curr
   const name = argument.name();
   switch (name) {
     case 'kind': {
-      if (prefix === '') return oneOf(['clusters', 'machines', 'operations', 'kubeconfig']);
+      if (prefix === '') return oneOf(['clusters', 'machinedeployments', 'machines', 'operations', 'hosts', 'backups', 'kubeconfig', 'manifest']);
       const kind = kindOf(prefix.slice(0, -1));
       return kind === undefined ? nothing : namesOf(kind, prefix, cluster);
     }
@@ -138,6 +144,10 @@ function completeArgument(argument: Argument, { operands, cluster }: Place, curr
       const kind = kindOf(first.split('/', 1)[0] ?? '');
       return kind === undefined ? nothing : namesOf(kind, first.includes('/') ? prefix : '', cluster);
     }
+    case 'id':
+      return backupsOf(operands);
+    case 'fleet':
+      return prefix === '' && operands.length === 0 ? oneOf(['fleet']) : namesOf('fleet', prefix);
     case 'cluster':
       if (operands.length > 0) return operands.length === 1 && kindOf(first) === 'cluster' ? namesOf('cluster') : nothing;
       return prefix === '' ? oneOf(['cluster']) : namesOf('cluster', prefix);
@@ -147,16 +157,19 @@ function completeArgument(argument: Argument, { operands, cluster }: Place, curr
     case 'host':
       return namesOf('host');
     case 'target':
-    case 'owner':
-      return namesOf(name, '', cluster);
+    case 'owner': {
+      const kind = kindOf(prefix.slice(0, -1));
+      return kind === undefined ? namesOf(name, '', cluster) : namesOf(kind, prefix, cluster);
+    }
     default:
       return nothing;
   }
 }
 
 /** Returns the kind of object whose names the shell completes after a word such as "machines", "ma" or "kubeconfig". */
-function kindOf(text: string): 'cluster' | 'machine' | 'operation' | undefined {
-  return text === 'kubeconfig' ? 'cluster' : kindNamed(text, ['cluster', 'machine', 'operation']);
+function kindOf(text: string): NameKind | undefined {
+  if (kindNamed(text, ['kubeconfig', 'manifest']) !== undefined) return 'cluster';
+  return kindNamed(text, ['cluster', 'machine', 'operation', 'machinedeployment', 'kubeadmcontrolplane']);
 }
 
 /** Looks up a flag by its long or short name, such as "--output" or "-o", in `commands`. The first match wins. */

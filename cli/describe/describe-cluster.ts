@@ -9,13 +9,13 @@ import { windowConditions, windowStatus } from '../../domain/status/window-statu
 import { observeBackups } from '../backup/observe-backups.ts';
 import { renderOperationTree } from '../follow/operation-tree.ts';
 import { fetchProgress, focusProgress, type Progress } from '../../client/follow/progress.ts';
-import { writeValue, type OutputFormat } from '../output.ts';
+import { screenWidth, writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderDescription } from '../render/describe.ts';
 import { renderNext } from '../render/next.ts';
 import { describeNotices } from '../render/notices.ts';
 import { printableLine } from '../../domain/printable.ts';
-import { indent, paintLines } from '../render/text.ts';
+import { paintLines } from '../render/text.ts';
 import { renderWaits } from '../render/waits.ts';
 import { colorsFor, writeData, type Colors } from '../terminal.ts';
 import { viewDescription } from '../views/description-view.ts';
@@ -26,6 +26,11 @@ import { observeCluster } from '../../client/read/observe-cluster.ts';
 import { allWaits } from './waiting-next.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { observeSoftware } from '../get/list-software.ts';
+import { viewCluster } from '../../domain/status/cluster-view.ts';
+import { versionsOf } from '../render/listings.ts';
+import { renderFields } from '../render/table.ts';
+import { wrap } from '../render/wrap.ts';
+import { observeCrashes } from './observe-crashes.ts';
 
 /** Prints a cluster with its current observed state and running operations. */
 export async function describeCluster(asked: {
@@ -36,13 +41,15 @@ export async function describeCluster(asked: {
   readonly grouping: boolean;
 }): Promise<void> {
   const { name, output, showConditions, grouping } = asked;
-  const [seen, observation, backups, carriers, software, clouds] = await withTemporal(async (session) => {
+  const [seen, [observation, crashes], backups, carriers, software, clouds] = await withTemporal(async (session) => {
     const fetched = await fetchProgress(session, name);
     const { state } = fetched;
     return [
       fetched,
       ...(await Promise.all([
-        observeCluster(session, state, { addons: addonsOf(state) }),
+        observeCluster(session, state, { addons: addonsOf(state), components: true }).then(
+          async (observed) => [observed, await observeCrashes(session, state, observed)] as const,
+        ),
         observeBackups(session, state.identity),
         observeCarriers(session, state),
         observeSoftware(session, state),
@@ -59,41 +66,46 @@ export async function describeCluster(asked: {
   };
   const addons = addonConditions(progress.state, observation);
   if (output === 'json' || output === 'yaml') {
-    return writeValue(
-      viewDescription(progress.state, conditions, {
+    const view = viewDescription(progress.state, conditions, {
         backups,
         addons,
         places: clouds.places,
         waits: allWaits(progress),
         ...defined({ window: windowStatus(progress.state, progress.at) }),
-      }),
-      output,
-    );
+    });
+    return writeValue({ ...view, crashes }, output);
   }
   const colors = colorsFor(process.stdout);
-  writeData(paintLines(renderDescription({ name, conditions, addons, backups, show: showConditions, grouping, now: Date.now() }), colors));
-  return writeData(describeOperations(progress, colors));
+  const [now, width, cluster] = [Date.now(), output === 'wide' ? Infinity : screenWidth(), viewCluster(progress.state)];
+  const endpoint = cluster.endpoint === null ? undefined : `https://${cluster.endpoint.host}:${cluster.endpoint.port}`;
+  writeData(paintLines(renderDescription({ name, conditions, addons, backups, show: showConditions, grouping, now, width }), colors));
+  writeData(`\n${renderFields({ Version: versionsOf(cluster, now), Endpoint: endpoint })}`);
+  for (const { machine, pod, lastLines } of crashes) {
+    const lines = lastLines.map((text) => ({ lead: '    ', text }));
+    writeData(`\n${colors.red('Crashed')}: ${pod} on ${machine}. Its last lines:\n${paintLines(wrap(lines, width), colors)}`);
+  }
+  return writeData(describeOperations(progress, colors, width));
 }
 
 /**
  * Returns the text about a cluster's operations and webhook notices. Reasons for waiting and suggested commands come last, because users
  * read the end of the output first.
  */
-function describeOperations(progress: Progress, colors: Colors): string {
+function describeOperations(progress: Progress, colors: Colors, width: number): string {
   const { state, at } = progress;
-  const lines = operationsToTell(state).flatMap(({ id }) => describeOperation(focusProgress(progress, id), colors));
+  const lines = operationsToTell(state).flatMap(({ id }) => describeOperation(focusProgress(progress, id), colors, width));
   const waits = allWaits(progress);
   const told = waits.flatMap(({ next }) => next);
   const next = nextForLost(progress, progress.at).flatMap(({ command }) => (told.includes(command) ? [] : [command]));
   return [
     ...lines,
     ...describeNotices(state.notices ?? [], at),
-    ...(waits.length > 0 ? ['', renderWaits(waits, { now: at, colors })] : []),
+    ...(waits.length > 0 ? ['', renderWaits(waits, { now: at, colors, width })] : []),
     ...(next.length > 0 ? ['', renderNext(next)] : []),
   ].join('\n');
 }
 
-function describeOperation(progress: Progress, colors: Colors): readonly string[] {
+function describeOperation(progress: Progress, colors: Colors, width: number): readonly string[] {
   const { state, at } = progress;
   const operation = currentOperation(state, progress.operation);
   if (operation === undefined) return [];
@@ -107,7 +119,7 @@ function describeOperation(progress: Progress, colors: Colors): readonly string[
   if (operation.evidence !== undefined) {
     const { at: where, error, attempts, message } = operation.evidence;
     lines.push('', `${colors.red('Stopped')} at ${where}: ${error}${attempts === 1 ? '' : ` after ${attempts} attempts`}`);
-    lines.push(indent(message, 4));
+    lines.push(paintLines(wrap([{ lead: '    ', text: message.trimEnd() }], width), colors));
   }
   return lines;
 }

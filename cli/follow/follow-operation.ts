@@ -1,10 +1,9 @@
 import { hasRank } from '../../domain/state/operation-kinds.ts';
-import { type Operation, mayBeCancelled } from '../../domain/state/operation.ts';
+import { type Operation, isAtWork, mayBeCancelled } from '../../domain/state/operation.ts';
 import { NotFoundError, onlyFor } from '../../client/errors.ts';
 import { poll, type Polling } from '../../client/follow/poll.ts';
 import type { Progress } from '../../client/follow/progress.ts';
 import type { ProgressView } from './views.ts';
-import { isAtRest } from '../../client/follow/at-rest.ts';
 import type { Closed } from '../../client/follow/read-end.ts';
 
 const POLL_MS = 500;
@@ -50,7 +49,7 @@ export async function followOperation(request: FollowRequest): Promise<Followed>
       last = progress;
       view.show(progress);
       const operation = progress.state.operations.find(({ id }) => id === operationId);
-      if (operation === undefined || !isAtRest(operation)) return undefined;
+      if (operation === undefined || isAtWork(operation)) return undefined;
       restedAt ??= Date.now();
       return !endsCluster(operation) || Date.now() - restedAt > CLOSING_MAX_MS ? { kind: 'rested', operation, progress } : undefined;
     },

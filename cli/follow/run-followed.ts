@@ -9,6 +9,7 @@ import { followOperation } from './follow-operation.ts';
 import { fetchProgress, focusProgress } from '../../client/follow/progress.ts';
 import { createProgressView } from './views.ts';
 import { readEnd } from '../../client/follow/read-end.ts';
+import { awaitEnd } from '../../client/follow/await-end.ts';
 
 export type FollowTarget = { readonly cluster: string; readonly operationId: string; readonly timeoutMs?: number | undefined };
 
@@ -40,6 +41,7 @@ export async function runFollowed(session: TemporalSession, target: FollowTarget
         return { ...progress, backups: before?.backups ?? (await observeBackups(session, progress.state.identity)) };
       },
       hasWorker: () => hasWorker(session),
+      pause: (ms) => awaitEnd(session, { cluster, operationId }, { ms, signal }),
       readEnd: (last) => readEnd(session, cluster, last),
     }).finally(() => view.end()),
   );

@@ -1,17 +1,18 @@
 import { type LabelSelector, selects } from '../../api/label-selector.ts';
 import { labelsOfCluster } from '../../api/machine-labels.ts';
 import { NotFoundError, onlyFor } from '../../client/errors.ts';
-import { fetchCluster, listClusters } from '../../client/temporal/clusters.ts';
+import { fetchCluster, listClusters, listClusterViews } from '../../client/temporal/clusters.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
-import type { ClusterView, MachineView, OperationView } from '../../domain/status/cluster-view.ts';
+import { viewOwners, type ClusterView, type MachineView, type OperationView, type OwnerView } from '../../domain/status/cluster-view.ts';
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
 import { pluralOf, type ResourceKind, clusterOfOperation } from '../arguments/resources.ts';
+import { hasWorker } from '../../client/temporal/run-workflow.ts';
 
-export type View = ClusterView | MachineView | OperationView | RemediationView | BreakfixView;
+export type View = ClusterView | OwnerView | MachineView | OperationView | RemediationView | BreakfixView;
 
 export type ViewQuestion = {
-  readonly kind: Exclude<ResourceKind, 'kubeconfig' | 'software' | 'fleet'>;
+  readonly kind: Exclude<ResourceKind, 'kubeconfig' | 'manifest' | 'software' | 'fleet'>;
   /** Names of the requested objects; empty: all objects. */
   readonly names: readonly string[];
   /** Limits Machines and operations to those of the cluster with this name; undefined: all clusters. */
@@ -37,8 +38,9 @@ export async function findViews(session: TemporalSession, question: ViewQuestion
 export type PresentViews = { readonly views: readonly View[]; readonly missing: readonly NotFoundError[] };
 
 export async function findPresentViews(session: TemporalSession, question: ViewQuestion): Promise<PresentViews> {
-  const answers = await fetchSummaries(session, question);
-  const views = [...answers.values()].flatMap((answer) => (answer instanceof NotFoundError ? [] : viewsOf(question.kind, answer)));
+  const [answers, isWatched] = await Promise.all([fetchSummaries(session, question), hasWorker(session).catch(() => true)]);
+  const found = [...answers.values()].flatMap((answer) => (answer instanceof NotFoundError ? [] : viewsOf(question.kind, answer)));
+  const views = (isWatched ? found : found.map(unwatched)).toSorted(byStart);
   const { selector = {} } = question;
   const selected = views.filter((view) => view.kind !== 'Cluster' || selects(selector, labelsOfCluster(view)));
   const present = pick(selected, { question, answers });
@@ -47,16 +49,31 @@ export async function findPresentViews(session: TemporalSession, question: ViewQ
     : present;
 }
 
+/** Without a worker, Temporal's list still has the last health report, however old that is. */
+function unwatched(view: View): View {
+  const unknown = { available: null, reason: 'NoWorker' };
+  if (view.kind === 'Cluster') return { ...view, ...unknown, message: 'no worker watches the cluster; run: slipway up' };
+  return view.kind === 'Machine' ? { ...view, ...unknown } : view;
+}
+
+/** Sorts the operations of all clusters by their start. Other objects keep their order. */
+function byStart(a: View, b: View): number {
+  return a.kind === 'Operation' && b.kind === 'Operation' ? Date.parse(a.startedAt) - Date.parse(b.startedAt) : 0;
+}
+
 /** Maps each cluster name to the cluster's summary, or to the error if no such cluster exists. */
 type Answers = ReadonlyMap<string, ClusterSummary | NotFoundError>;
 
-/** Kinds of objects that are named after a Machine. Finding one searches all clusters, because its name does not identify the cluster. */
-const ofMachines: readonly ResourceKind[] = ['machine', 'remediation', 'breakfix'];
+/** True if an object's name identifies its cluster. Finding any other searches all clusters. */
+const namesCluster = (kind: ResourceKind): boolean => kind === 'cluster' || kind === 'operation';
 
 /** Fetches the summaries of only those clusters that can contain the objects that `slipway get` asks for. */
 async function fetchSummaries(session: TemporalSession, { kind, names, cluster }: ViewQuestion): Promise<Answers> {
   if (cluster !== undefined) return new Map([[cluster, summarizeCluster(await fetchCluster(session, cluster))]]);
-  if (names.length === 0 || ofMachines.includes(kind)) {
+  if (names.length === 0 || !namesCluster(kind)) {
+    if (['cluster', 'machinedeployment', 'kubeadmcontrolplane'].includes(kind)) {
+      return new Map((await listClusterViews(session)).map((view) => [view.name, { cluster: view, machines: [], operations: [] }]));
+    }
     return new Map((await listClusters(session)).map((summary) => [summary.cluster.name, summary]));
   }
   const clusters = [...new Set(names.map((name) => clusterOf(kind, name)))];
@@ -74,6 +91,9 @@ function clusterOf(kind: ViewQuestion['kind'], name: string): string {
 
 function viewsOf(kind: ViewQuestion['kind'], summary: ClusterSummary): readonly View[] {
   const { cluster, machines, operations, remediations = [], breakfix = [] } = summary;
+  if (kind === 'machinedeployment' || kind === 'kubeadmcontrolplane') {
+    return viewOwners(cluster).filter((owner) => owner.kind.toLowerCase() === kind);
+  }
   return { cluster: [cluster], machine: machines, operation: operations, remediation: remediations, breakfix }[kind];
 }
 
@@ -88,7 +108,7 @@ function pick(views: readonly View[], { question, answers }: { readonly question
     const view = views.find((candidate) => nameOfView(candidate) === name);
     if (view !== undefined) return view;
     // If the whole cluster does not exist, reports that instead of the missing object.
-    const answer = ofMachines.includes(kind) ? undefined : answers.get(clusterOf(kind, name));
+    const answer = namesCluster(kind) ? answers.get(clusterOf(kind, name)) : undefined;
     return answer instanceof NotFoundError
       ? answer
       : new NotFoundError({ what: `there is no ${kind} "${name}"`, next: [`slipway get ${pluralOf(kind)}`] });

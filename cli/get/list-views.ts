@@ -6,6 +6,7 @@ import {
   renderClusters,
   renderMachines,
   renderOperations,
+  renderOwners,
   renderRemediations,
   type ListingOptions,
 } from '../render/listings.ts';
@@ -50,12 +51,14 @@ export function nothingFound({ kind, cluster }: Pick<ViewQuestion, 'kind' | 'clu
 /** Returns a header and one line for each object. All objects must be of one kind. */
 export function listingLines(views: readonly View[], options: ListingOptions): readonly string[] {
   const clusters = views.filter((view) => view.kind === 'Cluster');
+  const owners = views.filter((view) => view.kind === 'MachineDeployment' || view.kind === 'KubeadmControlPlane');
   const machines = views.filter((view) => view.kind === 'Machine');
   const operations = views.filter((view) => view.kind === 'Operation');
   const remediations = views.filter((view) => view.kind === 'Remediation');
   const breakfix = views.filter((view) => view.kind === 'Breakfix');
   const tables = [
     clusters.length > 0 ? renderClusters(clusters, options) : '',
+    owners.length > 0 ? renderOwners(owners, options) : '',
     machines.length > 0 ? renderMachines(machines, options) : '',
     remediations.length > 0 ? renderRemediations(remediations, options) : '',
     breakfix.length > 0 ? renderBreakfix(breakfix, options) : '',

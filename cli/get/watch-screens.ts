@@ -85,5 +85,5 @@ function byIdentity(views: readonly View[]): ReadonlyMap<string, View> {
 
 /** Returns a key that identifies an object. It contains the UID, because a new cluster can have the name of a deleted one. */
 function identityOf(view: View): string {
-  return view.kind === 'Operation' ? `${view.cluster}/${view.id}` : `${nameOfView(view)}/${view.uid}`;
+  return view.kind === 'Operation' ? `${view.cluster}/${view.id}` : `${nameOfView(view)}/${'uid' in view ? view.uid : view.clusterUid}`;
 }

@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { Progress } from '../../client/follow/progress.ts';
 import { journalOf, type JournalEntry } from '../../domain/journal/journal.ts';
-import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import type { OpenOperation } from '../../domain/journal/journal-page.ts';
 import type { Step } from '../../domain/state/step.ts';
 import type { HistoryItem } from './history.ts';
 
@@ -21,8 +21,7 @@ export function assembleHistory(known: {
   const entries = [...new Map([...journal, ...(state === undefined ? [] : journalOf(state))].map((entry) => [entry.id, entry])).values()];
   const actors = new Map(entries.filter(isCommand).map((entry) => [entry.operation, entry.actor]));
   const items = [
-    ...[...actors.keys()].map((id) => commandItem(id, entries, state)),
-    ...entries.filter(({ id }) => id.endsWith('/cancel') || isDecision(id)).map((entry) => itemOf(entry, name)),
+    ...assembleCommands(entries, state?.operations ?? [], name),
     ...entries
       .filter(({ kind }) => kind === 'step')
       .map((entry) => ({ ...itemOf(entry, name), ...defined({ actor: actors.get(entry.operation) }) })),
@@ -33,8 +32,17 @@ export function assembleHistory(known: {
   return items.filter((item) => operation === undefined || item.operation === operation).toSorted(byStart);
 }
 
+/** Returns an item for each command, decision and outage of a journal. */
+export function assembleCommands(entries: readonly JournalEntry[], open: readonly OpenOperation[], cluster = ''): readonly HistoryItem[] {
+  return [
+    ...[...Map.groupBy(entries.filter(isCommand), ({ operation }) => operation)].map(([id, own]) => commandItem(id, own, open)),
+    ...entries.filter(({ id }) => id.endsWith('/cancel') || isDecision(id)).map((entry) => itemOf(entry, cluster)),
+  ];
+}
+
+/** An outage counts too, because it also has one entry for its start and one for its end. */
 function isCommand(entry: JournalEntry): boolean {
-  return entry.kind === 'command' && !entry.id.endsWith('/cancel') && !isDecision(entry.id);
+  return entry.kind !== 'step' && !entry.id.endsWith('/cancel') && !isDecision(entry.id);
 }
 
 /**
@@ -46,13 +54,13 @@ function isDecision(id: string): boolean {
 }
 
 /** Returns the history item of a command. Prefers the journal entry for the command's end, which repeats the data of its start entry. */
-function commandItem(operation: string, entries: readonly JournalEntry[], state: ClusterState | undefined): HistoryItem {
-  const own = entries.filter((entry) => isCommand(entry) && entry.operation === operation);
+function commandItem(operation: string, own: readonly JournalEntry[], operations: readonly OpenOperation[]): HistoryItem {
   const ended = own.find(({ endedAt }) => endedAt !== undefined);
   const [entry] = ended === undefined ? own : [ended];
   if (entry === undefined) throw new Error(`operation ${operation} has no entry`);
   const item = { ...itemOf(entry, ''), id: operation };
-  const open = state?.operations.find(({ id }) => id === operation);
+  if (ended === undefined && entry.kind === 'outage') return { ...item, outcome: 'running' };
+  const open = operations.find(({ id }) => id === operation);
   if (ended !== undefined || open === undefined) return item;
   return { ...item, outcome: open.phase === 'Blocked' ? 'blocked' : 'running', ...defined({ evidence: open.evidence?.message }) };
 }

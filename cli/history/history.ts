@@ -11,10 +11,10 @@ import type { ExplainedWait } from '../../domain/holds/explained-wait.ts';
  */
 export type HistoryOutcome = 'accepted' | 'running' | 'done' | 'blocked' | 'cancelled' | 'failed';
 
-/** One line of `slipway history`: a user's command with its result, or a step. Times are epoch milliseconds of the workflow's clock. */
+/** One line of `slipway history`: a user's command with its result, a step, or an outage. Times are epoch milliseconds of the workflow's clock. */
 export type HistoryItem = {
   readonly id: string;
-  readonly kind: 'command' | 'step';
+  readonly kind: 'command' | 'step' | 'outage';
   readonly operation: string;
   /**
    * What the item is about: "cluster/demo", the name of a Machine such as "demo-md-0-x2f9k", or a part of the cluster

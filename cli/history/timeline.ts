@@ -32,7 +32,10 @@ export type TimelineOperation = Span & {
 
 /** Returns a history grouped by operation, oldest first. */
 export function layOutTimeline(history: ClusterHistory): readonly TimelineOperation[] {
-  const operations = Map.groupBy(history.items, ({ operation }) => operation);
+  const operations = Map.groupBy(
+    history.items.filter(({ kind }) => kind !== 'outage'),
+    ({ operation }) => operation,
+  );
   return Array.from(operations, ([id, items]) => layOutOperation(id, items, history.at));
 }
 

@@ -17,6 +17,7 @@ import { terminalReporter } from '../terminal.ts';
 import { observeBackupStatus } from './backup-status.ts';
 import type { ComponentStatus } from './component-status.ts';
 import { otherEngineHere } from './other-engine.ts';
+import { observeClusterStatus } from './cluster-status.ts';
 
 /** Timeout for a worker's status report. It includes the time that the worker may spend waiting for workers on other hosts. */
 const WORKER_TIMEOUT_MS = 12_000;
@@ -110,17 +111,19 @@ async function workerStatus(
   const facts = processFacts(home, 'worker');
   try {
     await requireSameVersion(session);
-    const [installation, unmanaged, backups, clouds] = await Promise.all([
+    const [installation, unmanaged, backups, clouds, clusters] = await Promise.all([
       describeInstallation(session, WORKER_TIMEOUT_MS, readRecord(home, 'worker')?.host),
       listUnmanaged(session, WORKER_TIMEOUT_MS),
       observeBackupStatus(home, session),
       observeCloudStatus(session),
+      observeClusterStatus(session),
     ]);
     const components = [
       { ...facts, name: 'worker', healthy: true, state: 'answers', version: installation.workerVersion },
       dockerStatus(installation, facts.pid === undefined ? undefined : otherEngineHere(installation)),
       ...(await Promise.all((installation.hosts ?? []).map((host) => hostStatus(session, host)))).flat(),
       ...unmanaged.map(({ subject: name, reason: state }) => ({ name, healthy: false, state })),
+      ...clusters,
       ...clouds,
       ...backups,
     ];

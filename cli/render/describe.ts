@@ -44,8 +44,10 @@ export function renderDescription(described: {
   readonly show: string;
   readonly grouping: boolean;
   readonly now: number;
+  /** A message that would pass this column goes below its row. */
+  readonly width?: number;
 }): readonly Line[] {
-  const { name, conditions, addons = [], backups, show, grouping, now } = described;
+  const { name, conditions, addons = [], backups, show, grouping, now, width } = described;
   const toNode = (label: string, facts: { ready: string; conditions: readonly Condition[]; children: readonly TreeNode[] }): TreeNode => {
     const [summary, ...rest] = facts.conditions;
     const shown = rest
@@ -86,6 +88,7 @@ export function renderDescription(described: {
   return renderTree(
     [toNode(`Cluster/${name}`, { ready: '', conditions: conditions.conditions, children: [...owners, ...added, ...kept] })],
     header,
+    width,
   );
 }
 

@@ -15,10 +15,8 @@ export function renderFleetPlan({ name, waves, plans, hash }: ShownPlan, colors:
   const byName = new Map(plans.map((plan) => [plan.cluster, plan]));
   const wide = flags.output === 'wide';
   const render = (...paragraphs: readonly Paragraph[]): string => renderPlanNotes(paragraphs, colors, flags);
-  const outcome =
-    hash === null
-      ? 'is up to date: nothing to do'
-      : `would change ${plans.filter(hasChanges).length} of ${counted(plans.length, 'cluster')}:`;
+  const changed = `would change ${plans.filter(hasChanges).length} of ${counted(plans.length, 'cluster')}:`;
+  const outcome = plans.some(({ action }) => action === 'refuse') ? 'would be refused:' : hash === null ? 'is up to date: nothing to do' : changed;
   return [
     render({ lead: '', text: `Fleet/${name} ${outcome}`, style: 'bold' }, ...(wide ? [] : mergeRisks(plans, flags))),
     ...waves.flatMap((wave) => [
@@ -51,12 +49,13 @@ function describeWave({ name, maxConcurrency, soakMs, approval }: Wave): string 
 
 function summarize(plan: ClusterPlan, { allowDataLoss }: ShownPlanFlags): readonly Paragraph[] {
   const { cluster, action, changes, waiting, gates = [], holds = [], data = [] } = plan;
+  if (action === 'refuse') return [{ lead: '    ! ', text: `${cluster}: refused`, style: 'red' }];
   if (!hasChanges(plan)) return [{ lead: '      ', text: `${cluster}: unchanged`, style: 'dim' }];
   const held = waiting.length + gates.length + holds.length + (allowDataLoss ? 0 : data.length) > 0 ? ['will wait (see -o wide)'] : [];
   const text = `${cluster}: ${[action, ...countSteps(plan), ...held].join(', ')}`;
   return [
     action === 'create' ? { lead: '    + ', text, style: 'green' } : { lead: '    ~ ', text, style: 'yellow' },
-    ...(changes.length === 0 ? [] : [{ lead: '        ', text: nameSome(changes, 1) }]),
+    ...changes.map((change) => ({ lead: '        ', text: change })),
   ];
 }
 

@@ -1,10 +1,12 @@
 import { describeAddress, sshAddress } from '../../domain/network/reach.ts';
 import { followsSpecification, operationKind } from '../../domain/state/operation-kinds.ts';
-import type { ClusterView, MachineView, OperationView, ReplicaView } from '../../domain/status/cluster-view.ts';
+import { describeVersions, type ClusterView, type MachineView, type OperationView, type OwnerView, type ReplicaView } from '../../domain/status/cluster-view.ts';
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { formatAge, formatDuration } from './age.ts';
 import { renderColumns } from './table.ts';
 import { firstLine } from '../../domain/printable.ts';
+import type { Availability } from '../../domain/status/availability.ts';
+import { supportWarning } from '../../domain/version/support.ts';
 
 export type ListingOptions = { readonly wide: boolean; readonly now: number };
 
@@ -12,7 +14,8 @@ export function renderClusters(clusters: readonly ClusterView[], { wide, now }: 
   return renderColumns(clusters, {
     NAME: ({ name }) => name,
     PHASE: phaseOf,
-    VERSION: ({ controlPlane }) => controlPlane.version,
+    AVAILABLE: availabilityOf,
+    VERSION: (cluster) => versionsOf(cluster, now),
     'CONTROL PLANE': ({ controlPlane }) => ratio([controlPlane]),
     WORKERS: ({ machineDeployments }) => ratio(machineDeployments),
     AGE: ({ createdAt }) => age(createdAt, now),
@@ -26,6 +29,16 @@ export function renderClusters(clusters: readonly ClusterView[], { wide, now }: 
   });
 }
 
+export function renderOwners(owners: readonly OwnerView[], { now }: ListingOptions): string {
+  return renderColumns(owners, {
+    NAME: ({ name }) => name,
+    CLUSTER: ({ cluster }) => cluster,
+    PHASE: ({ phase }) => phase,
+    AVAILABLE: (owner) => ratio([owner]),
+    VERSION: ({ runningVersions, version }) => versionsOf({ runningVersions, wantedVersions: [version] }, now),
+  });
+}
+
 export function renderMachines(machines: readonly MachineView[], { wide, now }: ListingOptions): string {
   return renderColumns(machines, {
     NAME: ({ name }) => name,
@@ -33,6 +46,7 @@ export function renderMachines(machines: readonly MachineView[], { wide, now }: 
     OWNER: ({ owner }) => owner,
     ROLE: ({ role }) => role,
     PHASE: ({ phase, lost }) => (lost === undefined ? phase : `${phase} (MachineLost)`),
+    AVAILABLE: availabilityOf,
     'UP-TO-DATE': ({ upToDate }) => (upToDate === null ? '-' : upToDate ? 'True' : 'False'),
     VERSION: ({ version }) => version,
     AGE: ({ createdAt }) => age(createdAt, now),
@@ -96,9 +110,21 @@ function phaseOf({ phase, operation, paused, rollout, repairing }: ClusterView):
   return beside === null ? phase : `${phase} (${beside})`;
 }
 
+function availabilityOf({ available, reason, phase }: Availability & { readonly phase: string }): string {
+  const status = available === null ? 'Unknown' : available ? 'True' : 'False';
+  return reason === null || reason === phase ? status : `${status} (${reason})`;
+}
+
+export function versionsOf(versions: Parameters<typeof describeVersions>[0], now: number): string {
+  const hasEnded = versions.runningVersions.some((version) => supportWarning(version, { now }) !== undefined);
+  return `${describeVersions(versions)}${hasEnded ? ' (support ended)' : ''}`;
+}
+
+/** Returns the numbers of available and of wanted Machines, for example "2/3", or "?/3". */
 function ratio(owners: readonly ReplicaView[]): string {
   const sum = (pick: (owner: ReplicaView) => number): number => owners.reduce((total, owner) => total + pick(owner), 0);
-  return `${sum(({ running }) => running)}/${sum(({ replicas }) => replicas)}`;
+  const isKnown = owners.every(({ available }) => available !== null);
+  return `${isKnown ? sum(({ available }) => available ?? 0) : '?'}/${sum(({ replicas }) => replicas)}`;
 }
 
 function age(time: string, now: number): string {

@@ -5,23 +5,27 @@ import type { Colors } from '../terminal.ts';
 import { formatAge } from './age.ts';
 import { renderNext } from './next.ts';
 import { printableLine } from '../../domain/printable.ts';
-import { indent } from './text.ts';
+import { indent, paintLines } from './text.ts';
+import { wrap } from './wrap.ts';
 
-/** Largest number of lines that the CLI prints to explain one wait, unless a person must decide on them. `describe` prints a failed command's complete output separately. */
-const mostReasons = 3;
+type Options = { readonly now: number; readonly colors: Colors; readonly width?: number };
+
+/** Returns the lines that explain a wait: all that a person must decide on, the beginning and the end of a failure, or else three. */
+function selectReasons({ operation, reasons, person }: ExplainedWait): readonly string[] {
+  if (operation === undefined) return person === true ? reasons : reasons.slice(0, 3);
+  return reasons.length <= 6 ? reasons : [...reasons.slice(0, 2), '…', ...reasons.slice(-3)];
+}
 
 /**
  * Returns a block of text for each reason why a cluster's work waits: what waits, why, until when, and which commands help. "" if nothing
  * waits.
  */
-export function renderWaits(waits: readonly ExplainedWait[], { now, colors }: { readonly now: number; readonly colors: Colors }): string {
-  return waits.map((wait) => renderWait(wait, { now, colors })).join('\n\n');
+export function renderWaits(waits: readonly ExplainedWait[], options: Options): string {
+  return waits.map((wait) => renderWait(wait, options)).join('\n\n');
 }
 
-function renderWait(
-  { operation, what, reasons, waitsFor, person, since, until, next }: ExplainedWait,
-  { now, colors }: { readonly now: number; readonly colors: Colors },
-): string {
+function renderWait(wait: ExplainedWait, { now, colors, width = Infinity }: Options): string {
+  const { what, waitsFor, person, since, until, next } = wait;
   const times = [
     ...(since === undefined ? [] : [`for ${formatAge(now - since)}`]),
     ...(person === true ? ['needs a person'] : []),
@@ -29,10 +33,9 @@ function renderWait(
   ];
   return [
     `${colors.yellow('Waiting')}: ${what}${times.length === 0 ? '' : ` (${times.join(', ')})`}`,
-    ...explainWait({
-      reasons: person === true && operation === undefined ? reasons : reasons.slice(0, mostReasons),
-      ...defined({ waitsFor }),
-    }).map((line) => `  ${printableLine(line)}`),
+    ...explainWait({ reasons: selectReasons(wait), ...defined({ waitsFor }) }).map((line) =>
+      paintLines(wrap([{ lead: '  ', text: printableLine(line) }], width), colors),
+    ),
     ...(next.length === 0 ? [] : [indent(renderNext(next), 2)]),
   ].join('\n');
 }

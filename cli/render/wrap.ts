@@ -9,8 +9,8 @@ export type Paragraph = {
   readonly isCommand?: true;
 };
 
-/** Matches a command that a sentence suggests after a colon, or else a word. The placeholder "(new 1)" is part of a Machine's name. */
-const sentenceParts = /( *)(?:((?<=: )slipway [a-z].*?(?=; | {3}\(|$))|((?:\(new \d+\)|\S)+))/g;
+/** Matches a command that a sentence suggests after a colon or "with", or else a word. The placeholder "(new 1)" is part of a Machine's name. */
+const sentenceParts = /( *)(?:((?<=: | with )(?:npx )?slipway [a-z].*?(?=; |, or | {3}\(|$))|((?:\(new \d+\)|\S)+))/g;
 const commandParts = /( *)(?:(^.+?(?= {3}\(|$))|(\S+))/g;
 const shellWords = /(?:'[^']*'|"[^"]*"|\S)+/g;
 

@@ -20,7 +20,7 @@ export function viewHistory(history: ClusterHistory): object {
   };
 }
 
-function viewItem(item: HistoryItem): object {
+export function viewItem(item: HistoryItem): object {
   const { id, kind, operation, subject, action, actor, reason, changes, startedAt, endedAt, attempts, outcome, evidence, phases } = item;
   return {
     id,

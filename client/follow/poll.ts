@@ -12,6 +12,8 @@ export type Polling = {
   readonly timeoutMs?: number | undefined;
   /** Shortest time between two polls, in milliseconds. */
   readonly pollMs?: number;
+  /** Waits between two polls, and may end early. Default: a plain delay. */
+  readonly pause?: (ms: number) => Promise<void>;
   /** Signal that is aborted when the user presses Ctrl-C. */
   readonly signal: AbortSignal;
 };
@@ -21,7 +23,7 @@ export type Polling = {
  * @throws the signal's reason; TimeoutError; TemporalUnreachableError if the server is unreachable for longer than a restart takes
  */
 export async function poll<Result>(
-  { hasWorker, timeoutMs, signal }: Polling,
+  { hasWorker, timeoutMs, signal, pause = (ms) => delay(ms, undefined, { signal }) }: Polling,
   loop: {
     readonly once: () => Promise<Result | undefined>;
     readonly pauseMs: () => number;
@@ -42,6 +44,6 @@ export async function poll<Result>(
       loop.silent(await patience.endure(error));
     }
     // Ctrl-C ends the delay between polls early; the next iteration then throws.
-    await delay(loop.pauseMs(), undefined, { signal }).catch(() => undefined);
+    await pause(loop.pauseMs()).catch(() => undefined);
   }
 }

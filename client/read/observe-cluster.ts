@@ -9,6 +9,8 @@ import type { TemporalSession } from '../temporal/session.ts';
 
 const OBSERVE_TIMEOUT_MS = 20_000;
 
+type Also = { readonly components?: true; readonly data?: true; readonly volumes?: true; readonly addons?: readonly Addon[] };
+
 /**
  * Returns the observed state of a cluster. If the worker cannot observe it, returns "Unknown" instead of throwing, so
  * that the caller can still show the rest.
@@ -16,7 +18,7 @@ const OBSERVE_TIMEOUT_MS = 20_000;
 export async function observeCluster(
   session: TemporalSession,
   { identity, allocation }: ClusterState,
-  also: { readonly data?: true; readonly volumes?: true; readonly addons?: readonly Addon[] } = {},
+  also: Also = {},
 ): Promise<ClusterObservation> {
   if (allocation === undefined) return unknownObservation('the cluster has no network yet', Date.now());
   return fetchObservation(session, { cluster: { identity, allocation }, ...also }).catch(
@@ -26,7 +28,7 @@ export async function observeCluster(
 
 export async function fetchObservation(
   session: TemporalSession,
-  input: { readonly cluster: ClusterAccessReference; readonly data?: true; readonly volumes?: true; readonly addons?: readonly Addon[] },
+  input: Also & { readonly cluster: ClusterAccessReference },
   timeoutMs = OBSERVE_TIMEOUT_MS,
 ): Promise<ClusterObservation> {
   const idPrefix = `${clusterWorkflowId(input.cluster.identity.name)}/observe`;

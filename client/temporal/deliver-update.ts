@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
-import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
+import { clusterSummaryKey } from '../../workflows/contracts/cluster-summary.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { isStuck, explainFailedCommand } from './cluster-failures.ts';
 import { whyUpdateFailed } from './failures.ts';
@@ -94,7 +94,7 @@ export async function untilListed(session: TemporalSession, cluster: string): Pr
     const { status, memo } = await client.getHandle(workflowId).describe();
     if (status.name !== 'RUNNING') return true;
     for await (const listed of client.list({ query: `WorkflowId = '${workflowId}' AND ExecutionStatus = 'Running'` })) {
-      return isDeepStrictEqual(readClusterSummary(listed.memo), readClusterSummary(memo));
+      return isDeepStrictEqual(listed.memo?.[clusterSummaryKey], memo?.[clusterSummaryKey]);
     }
     return false;
   };

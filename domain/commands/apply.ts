@@ -24,6 +24,7 @@ import { accept, operationFor, refuse, refuseStale, type Caller, type Decision }
 import { checkEncryption, settleSafeguards } from './settle-safeguards.ts';
 import { goOn } from './go-on.ts';
 import { isRollout, operationKind } from '../state/operation-kinds.ts';
+import { isUntouched } from '../state/machine.ts';
 
 export type ApplyRequest = Caller & {
   /** The validated specification of the cluster, with its secrets replaced by references. */
@@ -104,7 +105,8 @@ function decideApply(state: ClusterState | undefined, request: ApplyRequest, now
   if (taken.length > 0 && (!force || conflicts.some(({ override }) => override.at > askedAt))) return refuse('Conflict', ...taken);
   const tooLarge = checkGrowth(state, desired);
   if (tooLarge !== undefined) return refuse('ChangeNotSupported', `${tooLarge} (replicas that the manifest leaves out stay as they are)`);
-  const versions = decideClusterVersions({ desired, machines: state.machines, known: knownReleases });
+  // A Machine on which kubeadm has not run has no version to go back from.
+  const versions = decideClusterVersions({ desired, machines: state.machines.filter((machine) => !isUntouched(machine)), known: knownReleases });
   if (versions.action === 'refuse') return refuse('ChangeNotSupported', ...versions.reasons);
   const coreDns = checkCoreDns(state.desired, desired);
   if (coreDns !== undefined) return refuse('ChangeNotSupported', coreDns);
@@ -202,5 +204,5 @@ export function agreedOnResume(operation: Operation | undefined): AgreedPlan | u
  * Describes an apply's conflict with a field that another command has set. It has no timestamp, so a repeated apply prints the same text.
  */
 function describeConflict({ change, override }: ApplyConflict): string {
-  return `${describeChange(change)}: ${override.actor} set ${describeValue(change.from)} since the last apply (${override.operation}); --force overrides that`;
+  return `${describeChange(change)}: ${override.actor} set ${describeValue(change.from)} since the last apply (${override.operation}). Write that into the manifest to keep it; --force overrides it`;
 }

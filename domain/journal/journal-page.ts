@@ -1,4 +1,6 @@
 import type { JournalEntry } from './journal.ts';
+import { defined } from '../../api/defined.ts';
+import type { Operation } from '../state/operation.ts';
 
 /** Identifies one of the clusters that have used the same name over time. */
 export type ClusterIncarnation = {
@@ -17,6 +19,32 @@ export type JournalPage = {
   /** Number of journal entries before this page. */
   readonly from: number;
 };
+
+export type OpenOperation = Pick<Operation, 'id' | 'phase' | 'evidence'>;
+
+/** Commands and outages of one cluster, without steps. */
+export type ClusterCommands = Pick<ClusterIncarnation, 'uid' | 'deletedAt'> & {
+  readonly name: string;
+  readonly entries: readonly JournalEntry[];
+  readonly open: readonly OpenOperation[];
+};
+
+/** Most entries of all clusters in one answer. With their texts cut short they fit into a payload. */
+const maxEntries = 5_000;
+
+/** Keeps the newest entries of all clusters since a time, and those of what has not ended. */
+export function selectNewest(all: readonly ClusterCommands[], { since, limit }: { readonly since: number; readonly limit: number }) {
+  const wanted = all.flatMap(({ entries, open }) => {
+    const isOutageOpen = (id: string) => !entries.some(({ operation, endedAt }) => operation === id && endedAt !== undefined);
+    return entries.filter(
+      ({ at, kind, operation }) => at >= since || (kind === 'outage' ? isOutageOpen(operation) : open.some(({ id }) => id === operation)),
+    );
+  });
+  const kept = new Set(wanted.toSorted((a, b) => b.at - a.at).slice(0, Math.min(limit, maxEntries)));
+  const shorten = ({ changes, ...entry }: JournalEntry) => cutTexts({ ...entry, ...defined({ changes: changes?.slice(0, 5) }) }, 500);
+  const clusters = all.map((each) => ({ ...each, entries: each.entries.filter((entry) => kept.has(entry)).map(shorten) }));
+  return { clusters: clusters.filter(({ entries }) => entries.length > 0), hasEarlier: kept.size < wanted.length };
+}
 
 /** Maximum size of a page. Temporal warns of payloads above 512 KB and refuses those above 2 MB. */
 const maxPageBytes = 300_000;
@@ -44,12 +72,8 @@ export function pageOf(
   return { entries, from: end - entries.length };
 }
 
-function cutTexts(entry: JournalEntry): JournalEntry {
+function cutTexts(entry: JournalEntry, most = maxText): JournalEntry {
+  const cut = (text: string): string => (text.length <= most ? text : `${text.slice(0, most)} …`);
   const { reason, evidence } = entry;
-  if (reason.length <= maxText && (evidence?.length ?? 0) <= maxText) return entry;
   return { ...entry, reason: cut(reason), ...(evidence === undefined ? {} : { evidence: cut(evidence) }) };
-}
-
-function cut(text: string): string {
-  return text.length <= maxText ? text : `${text.slice(0, maxText)} …`;
 }

@@ -4,15 +4,15 @@ import { isOpen, type Operation } from '../state/operation.ts';
 import { forgetSavedRequests } from '../state/update-state.ts';
 import { plannedOperations } from '../state/operations-of.ts';
 import type { RolloutRequest } from '../state/rollout-control.ts';
-import type { PhaseRecord, Step } from '../state/step.ts';
+import type { PhaseRecord, Step, StepKind } from '../state/step.ts';
 
-/** An entry of a cluster's append-only journal: an accepted command, or a step that has ended. */
+/** An entry of a cluster's append-only journal: an accepted command, a step that has ended, or an outage's beginning or end. */
 export type JournalEntry = {
   /** ID of the event. The same event always has the same ID, so that it is stored only once. */
   readonly id: string;
   /** When the event happened (epoch milliseconds). */
   readonly at: number;
-  readonly kind: 'command' | 'step';
+  readonly kind: 'command' | 'step' | 'outage';
   readonly operation: string;
   readonly actor?: string;
   readonly subject: string;
@@ -37,6 +37,10 @@ export type JournalEntry = {
 const keptPhases = 40;
 const keptChanges = 40;
 
+/** Of these kinds the state keeps only the newest steps that are done, because every save and every query carries all of them. */
+const ofEachMachine: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'RemoveMachine', 'UpgradeMachine', 'ConfigureMachine'];
+const keptSteps = 150;
+
 /** Returns the journal entries for the commands and ended steps in the cluster workflow's state that are not stored yet, oldest first. */
 export function journalOf(state: ClusterState, isJournaled: (id: string) => boolean = () => false): readonly JournalEntry[] {
   const requests = requestEntries(state).filter(({ id }) => !isJournaled(id));
@@ -44,12 +48,22 @@ export function journalOf(state: ClusterState, isJournaled: (id: string) => bool
   return [...requests, ...ended.map((step) => stepEntry(state, step))].toSorted((a, b) => a.at - b.at);
 }
 
-/** Returns the journal entries for users' commands and decisions, without those for steps. */
+/** Returns the journal entries for users' commands and decisions and for the newest outage, without those for steps. */
 export function requestEntries(state: ClusterState): readonly JournalEntry[] {
   return [
     ...state.operations.flatMap((operation) => commandEntries(state, operation)),
     ...(state.rollouts?.said?.unsaved ?? []).map(rolloutRequestEntry),
+    ...outageEntries(state),
   ];
+}
+
+function outageEntries({ identity, outage }: ClusterState): readonly JournalEntry[] {
+  if (outage === undefined) return [];
+  const { reason, message, since, endedAt } = outage;
+  const operation = `outage-${new Date(since).toISOString().slice(0, 19).replaceAll(/\D/g, '')}`;
+  const common = { operation, subject: `cluster/${identity.name}`, action: 'outage', reason: `${reason}: ${message}`, startedAt: since };
+  const began: JournalEntry = { ...common, kind: 'outage', id: `${operation}/began`, at: since, outcome: 'accepted' };
+  return endedAt === undefined ? [began] : [began, { ...began, id: `${operation}/ended`, at: endedAt, endedAt, outcome: 'done' }];
 }
 
 function commandEntries(state: ClusterState, operation: Operation): readonly JournalEntry[] {
@@ -128,7 +142,9 @@ export function forgetJournaled(state: ClusterState, isJournaled: (id: string) =
     ({ phase, endedAt }) => phase === 'Succeeded' && endedAt === state.operations.at(-1)?.startedAt,
   );
   const kept = new Set([...plannedOperations(state), ...justEnded, ...state.operations.slice(-1)].map(({ id }) => id));
-  const steps = state.steps.filter((step) => step.state === 'Running' || kept.has(step.operation) || !isJournaled(stepEntryId(step)));
+  const early = new Set(state.steps.filter((step) => step.state === 'Done' && ofEachMachine.includes(step.kind)).slice(0, -keptSteps));
+  const isNeeded = (step: Step): boolean => step.state === 'Running' || (kept.has(step.operation) && !early.has(step));
+  const steps = state.steps.filter((step) => isNeeded(step) || !isJournaled(stepEntryId(step)));
   return forgetSavedRequests(steps.length === state.steps.length ? state : { ...state, steps }, isJournaled);
 }
 

@@ -9,7 +9,7 @@ const permanent =
   '(unknown (shorthand )?flag|flag provided but not defined|unrecognized feature gate|cannot set feature gate|invalid argument|invalid value|strict decoding error|unknown field|no such file or directory|must be specified|not a valid)';
 
 /** Static Pods of the control plane, which a wrong setting in the user's manifest can keep from starting. */
-const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'];
+export const controlPlanePods: readonly string[] = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'];
 
 const prefix = 'slipway: does not start: ';
 const watchEverySeconds = 5;
@@ -21,7 +21,7 @@ const watchEverySeconds = 5;
 export const tellLastWords = [
   'slipway_since=$(date +%s)',
   'slipway_words() {',
-  `  for slipway_name in ${components.join(' ')}; do`,
+  `  for slipway_name in ${controlPlanePods.join(' ')}; do`,
   '    find /var/log/pods -path "*/kube-system_$slipway_name-*" -name "*.log" -newermt "@$slipway_since" 2>/dev/null |',
   `      sort | xargs -r grep -hE '${ending}' | sed -E "s/^[^ ]+ std(out|err) [FP] //; s/^/${prefix}$slipway_name: /" | tail -n 1`,
   '  done',

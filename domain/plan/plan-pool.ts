@@ -4,7 +4,7 @@ import { dataAtStake, claimsOn } from '../state/machine-data.ts';
 import { hooksOf } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type Machine, isStaying, workersOf } from '../state/machine.ts';
-import type { ObservedNode, ObservedData } from '../state/observation.ts';
+import { nodesByName, type ObservedNode, type ObservedData } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
 import { runningSteps, type LanePlan, type WantedStep } from '../state/plan-parts.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
@@ -12,7 +12,9 @@ import { isAvailable, viewWorker } from '../scale/view-worker.ts';
 import type { Wait } from '../state/wait.ts';
 import { restsUntilWindow } from '../state/windows.ts';
 import {
+  inTurn,
   toRemoval,
+  toReplacement,
   decideWorkerRollout,
   waitReasons,
   type PoolMachine,
@@ -24,6 +26,9 @@ import { resolveAmounts } from '../state/resolve-amount.ts';
 import { type Outdated, outdatedWorkers, isBeforeTurn, turnWait } from '../rollout/rollout-turn.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from '../rollout/upgrade-way.ts';
 import { findHold } from '../holds/holds.ts';
+import type { PlanFacts } from '../holds/facts.ts';
+import { machinesByName } from '../state/operations-of.ts';
+import { machinesToRemediate } from '../signals/signals.ts';
 
 type Pool = {
   readonly operation: Operation;
@@ -142,8 +147,24 @@ function removeWhileHeld(machines: readonly PoolMachine[], { replicas, maxSurge,
   return [...useless, ...select(others, others.length - replicas - maxSurge)];
 }
 
-function viewMachine(state: ClusterState, machine: Machine, { nodes, outdated, deployment, seenAt, sick, data }: Pool): PoolMachine {
-  const node = nodes.find(({ name }) => name === machine.name);
+/** Returns a pool's outdated Machines in the order of its rollout. `step` is undefined for one that is not simply the next in turn. */
+export function lineUp(state: ClusterState, deployment: DesiredMachineDeployment, { nodes, data }: PlanFacts) {
+  const [outdated, byName] = [outdatedWorkers(state, deployment), machinesByName(state.machines)];
+  const seen = { nodes: nodes.known ? nodes.value : [], seenAt: nodes.at, sick: machinesToRemediate(state), outdated, deployment, data };
+  const views = state.machines.filter(({ name }) => outdated.has(name)).map((machine) => viewMachine(state, machine, seen));
+  return inTurn(views, deployment.deletePolicy ?? 'Random').map((victim) => {
+    const { name, available, sick } = victim.machine;
+    const machine = byName.get(name);
+    if (machine === undefined || !available || sick === true || machine.runsSlipway) return { machine, step: undefined };
+    const removal: WantedStep = { kind: 'RemoveMachine', purpose: 'rollout', ...toReplacement(victim) };
+    return { machine, step: planUpgrade(state, machine) ?? removal };
+  });
+}
+
+type Seen = Omit<Pool, 'operation' | 'machines' | 'leaving'>;
+
+function viewMachine(state: ClusterState, machine: Machine, { nodes, outdated, deployment, seenAt, sick, data }: Seen): PoolMachine {
+  const node = nodesByName(nodes).get(machine.name);
   const atStake = dataAtStake(claimsOn(state, machine, data));
   return {
     ...viewWorker(machine, { node, sick, data: atStake }),

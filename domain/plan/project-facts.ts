@@ -24,16 +24,12 @@ export function projectFacts(facts: PlanFacts, states: { readonly before: Cluste
   return {
     isPreview: true,
     ...defined({ data: facts.data }),
-    nodes: withNew(facts.nodes, {
-      keep: ({ name }) => !isGone(name),
+    nodes: withMachines(facts.nodes, goneNames, {
       wanted: running,
-      is: (node, { name }) => node.name === name,
       make: ({ name, version }) => ({ name, ready: 'True', reason: 'Projected', message: '', kubeletVersion: version, readySince: 0 }),
     }),
-    infrastructure: withNew(facts.infrastructure, {
-      keep: ({ name }) => !isGone(name),
+    infrastructure: withMachines(facts.infrastructure, goneNames, {
       wanted: machines.filter(({ phase }) => phase !== 'Pending'),
-      is: (found, { name }) => found.name === name,
       make: ({ name }) => ({ name, state: 'running' }),
     }),
     etcd: withLeader(
@@ -66,6 +62,19 @@ function projectMember({ name, address, version: kubernetes, template }: Machine
   const isOlder = template === olderEtcdTemplate(desired.controlPlane, kubernetes).hash;
   const version = etcdOf({ version: kubernetes, imageTag: isOlder ? undefined : desired.controlPlane.clusterConfiguration.etcd.imageTag });
   return { id: name, name, peerUrls: [`https://${address}:2380`], learner: false, healthy: true, leader: false, ...defined({ version }) };
+}
+
+/** Like `withNew`, for facts of which each Machine has one under its name. */
+function withMachines<Fact extends { readonly name: string }>(
+  observed: Observed<readonly Fact[]>,
+  gone: ReadonlySet<string>,
+  { wanted, make }: { readonly wanted: readonly Machine[]; readonly make: (machine: Machine) => NoInfer<Fact> },
+): Observed<readonly Fact[]> {
+  return mapObserved(observed, (all) => {
+    const kept = all.filter(({ name }) => !gone.has(name));
+    const names = new Set(kept.map(({ name }) => name));
+    return [...kept, ...wanted.filter(({ name }) => !names.has(name)).map(make)];
+  });
 }
 
 function withNew<Fact, Wanted>(

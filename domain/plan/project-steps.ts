@@ -6,12 +6,12 @@ import { addMachines, withOperation } from '../state/update-state.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { projectStep, type ProjectedStep } from './project-step.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import type { Machine } from '../state/machine.ts';
+import { controlPlanesOf, type Machine } from '../state/machine.ts';
 import { findOwner } from '../state/owner.ts';
 import type { StepKind } from '../state/step.ts';
-import { nameMissingMachines } from './name-machines.ts';
+import { nameMissingMachines, type NamedMachine } from './name-machines.ts';
 import type { PlanFacts } from '../holds/facts.ts';
-import { runningSteps, type PlannedSurge } from '../state/plan-parts.ts';
+import { runningSteps, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import { planSteps, type ClusterStepPlan } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
 import { projectFacts, settleFacts } from './project-facts.ts';
@@ -24,6 +24,9 @@ import { noteNoSpareHost, mayLeaveFirst } from '../rollout/spare-hosts.ts';
 import type { Operation } from '../state/operation.ts';
 import { APPROVAL_GATES } from '../../api/approval-gates.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { machinesByName } from '../state/operations-of.ts';
+import { predictRounds, type Round } from './repeat-rounds.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits'>;
 
@@ -38,9 +41,10 @@ const needsFreeHost = 'the only control plane needs a free host for its replacem
 /**
  * Predicts an operation's steps by running the real planner repeatedly and assuming that every step succeeds. Conditions that only need
  * time, such as a starting Pod, are listed in `waits` and do not end the prediction. Steps of other operations are left out.
+ * @param predict returns the rounds that need no planner
  */
-export function projectSteps(state: ClusterState, operation: string, facts: PlanFacts): Projection {
-  const steps: ProjectedStep[] = [];
+export function projectSteps(state: ClusterState, operation: string, facts: PlanFacts, predict = predictRounds): Projection {
+  const [steps, rounds]: [ProjectedStep[], Round[]] = [[], []];
   const { controlPlane, machineDeployments } = state.desired;
   const replicas = [controlPlane, ...machineDeployments].reduce((sum, owner) => sum + owner.replicas, 0);
   const maximumRounds = roundsOfEach * (state.machines.length + replicas + 1);
@@ -49,6 +53,7 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   let waits: ClusterPlan['waiting'] = [];
   let current = withLaterWindows(withGatesOpen(recordUpgradeWays(state, facts)), operation);
   for (let round = 1; round <= maximumRounds; round += 1) {
+    const known = current.machines.length;
     let look = lookAhead(recordWindows(nameNewMachines(current), facts.nodes.at), state, seen);
     if (look.plan.action === 'wait' && waits.length === 0) {
       const settled = settleFacts(facts);
@@ -75,12 +80,55 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
       };
     }
     for (const planned of plan.operations.get(operation)?.start ?? []) steps.push({ ...projectStep(current, planned), round });
-    const started = plan.start.reduce((before, planned) => recordStarted(before, planned, state.recovery?.acceptedAt ?? 0), current);
-    current = runningSteps(started).reduce((before, { id, kind, generation }) => {
-      return applyReport(before, { stepId: id, generation, outcome: { kind: 'done' }, phases: [] }, endOf(kind, facts));
-    }, started);
+    const machines = machinesByName(current.machines);
+    const done = { made: current.machines.slice(known), steps: plan.start.map((step) => ({ step, machine: machines.get(step.machine ?? '') })) };
+    if (plan.operations.size === 1) rounds.push(done);
+    current = carryOut(current, plan.start, facts);
+    const predicted = predict(current, seen, rounds);
+    if (predicted.length === 0) continue;
+    const repeated = repeat(current, predicted, facts);
+    steps.push(...repeated.steps.map((step) => ({ ...step, round: round + step.round })));
+    [current, round, rounds.length] = [repeated.state, round + predicted.length, 0];
   }
   throw new Error(`the plan of cluster ${state.identity.name} does not end`);
+}
+
+/** Starts these steps, and lets all running ones succeed. */
+function carryOut(state: ClusterState, start: readonly PlannedStep[], facts: PlanFacts): ClusterState {
+  const started = start.reduce((before, planned) => recordStarted(before, planned, state.recovery?.acceptedAt ?? 0), state);
+  return runningSteps(started).reduce((before, { id, kind, generation }) => {
+    return applyReport(before, { stepId: id, generation, outcome: { kind: 'done' }, phases: [] }, endOf(kind, facts));
+  }, started);
+}
+
+/** Carries out predicted rounds, which count from 1. Each works on a state without the workers that rest in it, so that it takes no longer in a large pool. */
+function repeat(state: ClusterState, rounds: readonly Round[], facts: PlanFacts) {
+  const [machines, controlPlanes] = [new Map(machinesByName(state.machines)), controlPlanesOf(state.machines)];
+  const places = new Map<string | undefined, number>(state.machines.map(({ name }, index) => [name, index]));
+  const steps: ProjectedStep[] = [];
+  let coming = state.machines.filter(({ role, phase }) => role === 'worker' && phase !== 'Running');
+  let [current, count] = [state, newNamesSoFar(state)];
+  for (const [index, round] of rounds.entries()) {
+    coming.push(...round.made.map((machine) => asNew(state.desired, machine, (count += 1))));
+    // The planner lists a round's removals in their turn, and its upgrades in the order of the Machines.
+    const placeOf = ({ step }: Round['steps'][number]): number => (step.upgrade === undefined ? 0 : (places.get(step.machine) ?? 0));
+    const inOrder = round.steps.toSorted((a, b) => placeOf(a) - placeOf(b));
+    const outdated = inOrder.flatMap(({ machine }) => (machine?.phase === 'Running' ? machine : []));
+    const free = new Set([...coming, ...outdated]);
+    const start = round.steps.map(({ step, machine: like }) => {
+      const machine = free.values().find(({ owner, phase }) => owner === like?.owner && phase === like.phase);
+      if (machine === undefined) throw new Error(`the plan of cluster ${state.identity.name} has lost a Machine`);
+      free.delete(machine);
+      return { ...step, machine: machine.name };
+    });
+    const before = { ...current, steps: [], machines: [...controlPlanes, ...coming, ...outdated] };
+    steps.push(...start.map((planned) => ({ ...projectStep(before, planned), round: index + 1 })));
+    current = carryOut(before, start, facts);
+    for (const { name } of outdated) if (!machinesByName(current.machines).has(name)) machines.delete(name);
+    for (const machine of current.machines) machines.set(machine.name, machine);
+    coming = current.machines.filter(({ role, phase }) => role === 'worker' && phase !== 'Running');
+  }
+  return { steps, state: { ...current, steps: state.steps, machines: [...machines.values()] } };
 }
 
 /** Returns an operation that the operation `id` waits for, and whose plan has no step left. */
@@ -147,22 +195,15 @@ function nameNewMachines(state: ClusterState, surge: readonly PlannedSurge[] = [
     surge,
     newUid,
   });
-  let count = newNamesSoFar(state);
-  const named = missing.map((machine): Machine => {
-    count += 1;
-    const name = nameMachine(desired.name, findOwner(desired, machine) ?? { name: machine.owner }, `(new ${count})`);
-    return {
-      ...machine,
-      name,
-      uid: name,
-      address: name,
-      sshPort: 0,
-      phase: 'Pending',
-      createdAt: Number.MAX_SAFE_INTEGER - 1_000_000 + count,
-      phaseSince: 0,
-    };
-  });
+  let count = missing.length === 0 ? 0 : newNamesSoFar(state);
+  const named = missing.map((machine) => asNew(desired, machine, (count += 1)));
   return named.length === 0 ? state : addMachines(state, named);
+}
+
+function asNew(desired: DesiredCluster, machine: NamedMachine | Machine, count: number): Machine {
+  const name = nameMachine(desired.name, findOwner(desired, machine) ?? { name: machine.owner }, `(new ${count})`);
+  const createdAt = Number.MAX_SAFE_INTEGER - 1_000_000 + count;
+  return { ...machine, name, uid: name, address: name, sshPort: 0, phase: 'Pending', createdAt, phaseSince: 0 };
 }
 
 /** Returns the highest N among placeholder Machine names such as "demo-cp-(new N)", including Machines that the preview removed again. */

@@ -16,6 +16,7 @@ import { toRemoval, type PoolRemoval } from '../rollout/decide-worker-rollout.ts
 import { limitHandOver } from './hand-over.ts';
 import { bringUp } from './new-machines.ts';
 import { findHold } from '../holds/holds.ts';
+import { nodesByName } from '../state/observation.ts';
 
 /** Plans the steps of each MachineDeployment separately, including removed ones that still have Machines. */
 export function planWorkerLanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
@@ -100,7 +101,7 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
   const selected = selectWorkerVictims(
     staying.map((machine) => ({
       ...viewWorker(machine, {
-        node: settled.find(({ name }) => name === machine.name),
+        node: nodesByName(settled).get(machine.name),
         sick,
         data: dataAtStake(claimsOn(state, machine, facts.data)),
       }),

@@ -56,8 +56,8 @@ export function decideWorkerRollout(machines: readonly PoolMachine[], goal: Pool
 
 /** Selects up-to-date Machines for removal if the user has lowered `replicas` below their number. */
 function selectSurplus(fresh: readonly PoolMachine[], { replicas, deletePolicy }: PoolGoal): readonly PoolRemoval[] {
-  return inTurn(fresh, deletePolicy)
-    .slice(0, Math.max(0, fresh.length - replicas))
+  return inTurn(fresh.length > replicas ? fresh : [], deletePolicy)
+    .slice(0, fresh.length - replicas)
     .map(({ machine, reasons }) => ({
       machine: machine.name,
       reasons: [`the MachineDeployment has more Machines than its ${replicas} replicas`, ...reasons],
@@ -65,7 +65,7 @@ function selectSurplus(fresh: readonly PoolMachine[], { replicas, deletePolicy }
 }
 
 /** Orders Machines for removal. Unavailable ones come first, because their removal does not reduce the number of available Machines. Held ones come last. */
-function inTurn(machines: readonly PoolMachine[], deletePolicy: DeletePolicy): readonly VictimDecision<PoolMachine>[] {
+export function inTurn(machines: readonly PoolMachine[], deletePolicy: DeletePolicy): readonly VictimDecision<PoolMachine>[] {
   const rank = ({ held, available }: PoolMachine): number => (held === true ? 2 : 0) + Number(available);
   const ranked = selectWorkerVictims(machines, { count: machines.length, deletePolicy });
   return ranked.toSorted((a, b) => rank(a.machine) - rank(b.machine));
@@ -97,9 +97,13 @@ function selectRemovals(outdated: readonly PoolMachine[], fresh: readonly PoolMa
     if (budget <= 0 || (machine.available && spare <= 0)) continue;
     budget -= 1;
     if (machine.available) spare -= 1;
-    removals.push({ machine: machine.name, reasons: ['it is outdated', ...reasons.filter((reason) => reason !== 'it is outdated')] });
+    removals.push(toReplacement({ machine, reasons }));
   }
   return removals;
+}
+
+export function toReplacement({ machine, reasons }: VictimDecision<WorkerMachine>): PoolRemoval {
+  return { machine: machine.name, reasons: ['it is outdated', ...reasons.filter((reason) => reason !== 'it is outdated')] };
 }
 
 export function waitReasons(machines: readonly PoolMachine[], fresh: readonly PoolMachine[]): readonly string[] {

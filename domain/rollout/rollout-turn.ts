@@ -14,6 +14,7 @@ import { isOutsideWindow, windowWait } from '../state/windows.ts';
 import { pauseOf } from '../state/pause-cluster.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
+import { once } from '../state/once.ts';
 
 /** Reasons for replacement, by name, for the outdated Machines of one control plane or MachineDeployment. */
 export type Outdated = ReadonlyMap<string, readonly string[]>;
@@ -26,8 +27,11 @@ export function outdatedControlPlanes(state: ClusterState): Outdated {
  * @returns an empty map if the pool was removed from the manifest, because its Machines are removed and not replaced
  */
 export function outdatedWorkers(state: ClusterState, deployment: DesiredMachineDeployment | undefined): Outdated {
-  return deployment === undefined ? new Map() : collect(state, deployment, wantedTemplates(state));
+  return deployment === undefined ? new Map() : outdatedIn(state)(deployment);
 }
+
+/** Caches the answer, because one planning round asks for it many times. */
+const outdatedIn = once((state: ClusterState) => once((pool: DesiredMachineDeployment) => collect(state, pool, wantedTemplates(state))));
 
 /** One shared empty list, so that caches keyed by the identity of a Machine list get a hit. */
 const none: readonly Machine[] = [];

@@ -21,6 +21,7 @@ import type { DatedWait, WindowWait } from './wait.ts';
 import { hasRank, hasStage } from './operation-kinds.ts';
 import type { KeyState } from './key-rotation.ts';
 import type { Fence, Unguarded } from './fence.ts';
+import type { Outage } from './outage.ts';
 
 /** Cluster API's Cluster phases. Failed: the creation of the cluster was given up. */
 export type ClusterPhase = 'Pending' | 'Provisioning' | 'Provisioned' | 'Deleting' | 'Failed';
@@ -60,6 +61,8 @@ export type ClusterState = {
   readonly webhooksAside?: true;
   /** Problems of the control plane as the health watch last reported them. Undefined: none. */
   readonly health?: ControlPlaneHealth;
+  /** The newest outage. The journal has the earlier ones. */
+  readonly outage?: Outage;
   /** When the last gap in watching the cluster ended (epoch milliseconds). Only set if the gap has postponed a remediation. */
   readonly watchedSince?: number;
   /** Size of etcd's largest database after the last defragmentation. */

@@ -1,5 +1,6 @@
 import { UNINITIALIZED_TAINT } from '../../api/cloud-controller.ts';
 import type { WorkloadStatus } from '../addons/workloads.ts';
+import { once } from './once.ts';
 
 /** A fact read from the running cluster, or the reason why it could not be read. */
 export type Observed<T> =
@@ -24,6 +25,8 @@ export type ObservedNode = {
   /** True if the Node has the taint of a Machine in breakfix. */
   readonly inBreakfix?: true;
 };
+
+export const nodesByName = once((nodes: readonly ObservedNode[]) => new Map(nodes.map((node) => [node.name, node])));
 
 export const awaitedController = `a cloud controller manager to remove the taint ${UNINITIALIZED_TAINT}`;
 
@@ -84,6 +87,8 @@ export type ClusterObservation = {
     }[]
   >;
   readonly backends: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
+  /** The static Pods of the control planes. Undefined: not requested. */
+  readonly components?: Observed<readonly { readonly machine: string; readonly type: string; readonly healthy: boolean; readonly message: string }[]>;
   /** Data on the cluster's Machines. Undefined: not requested. */
   readonly data?: ObservedData;
   /** Undefined: not requested. */

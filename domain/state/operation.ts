@@ -193,3 +193,8 @@ export function isUnfinished(operation: Operation): boolean {
 
 /** Names of the hosts that new Machines get, in their order, by keys such as "machinedeployment/demo-md-0". */
 export type PlannedHosts = Readonly<Record<string, readonly string[]>>;
+
+/** False once an operation has ended, and while it is Blocked. */
+export function isAtWork({ phase }: Pick<Operation, 'phase'>): boolean {
+  return phase === 'Running' || phase === 'Cancelling' || phase === 'Undoing';
+}

@@ -118,7 +118,9 @@ function initialized(state: ClusterState): Condition {
 function apiAvailable(state: ClusterState, { apiServer }: ClusterObservation): Condition {
   const type = 'APIServerAvailable';
   if (!isInitialized(state)) return condition(type, 'False', { reason: 'NotInitialized', message: 'no API server has been started yet' });
-  if (apiServer.known) return condition(type, 'True', { reason: 'Ready' });
+  const { apiSilentSince: since } = state.health ?? {};
+  if (apiServer.known) return condition(type, 'True', { reason: 'Ready', since: state.outage?.endedAt });
+  if (since !== undefined) return condition(type, 'False', { reason: 'APIServerDown', message: apiServer.reason, since });
   return condition(type, 'Unknown', { reason: 'NotObserved', message: apiServer.reason });
 }
 

@@ -2,8 +2,8 @@ import type { DesiredControlPlane, DesiredMachineDeployment } from '../../api/de
 import { defined } from '../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { apiAddress, sshReach } from '../network/reach.ts';
-import { findOwner, machinesOf } from '../state/owner.ts';
-import { isStaying, type Machine, type MachineRole } from '../state/machine.ts';
+import { findOwner, machinesOf, type OwnerKind } from '../state/owner.ts';
+import { isStaying, mayHaveJoined, type Machine, type MachineRole } from '../state/machine.ts';
 import { rolloutConditions } from './rollout-conditions.ts';
 import { rolloutStatus } from './rollout-status.ts';
 import { behindTemplate } from '../rollout/rollout-turn.ts';
@@ -13,6 +13,8 @@ import { describePart } from '../state/scope.ts';
 import { machinesDown } from './machines-down.ts';
 import { servingHost } from '../state/serving-host.ts';
 import { windowHoldUps } from '../holds/window.ts';
+import { clusterAvailability, machineAvailability } from './availability.ts';
+import { isOlder } from '../version/oldest-version.ts';
 
 /** An object as the CLI prints it. Its phase may be any text, because `get --watch` shows removed objects as "Deleted". */
 export type ViewBy<Viewer extends (...facts: never[]) => object> = Omit<ReturnType<Viewer>, 'phase'> & { readonly phase: string };
@@ -20,6 +22,8 @@ export type ViewBy<Viewer extends (...facts: never[]) => object> = Omit<ReturnTy
 /** A cluster as `-o json` and `-o yaml` print it. The keys of all views are a stable interface. Times are ISO 8601. */
 export type ClusterView = ViewBy<typeof viewCluster>;
 export type ReplicaView = ReturnType<typeof viewReplicas>;
+export type OwnerView = ReplicaView &
+  Pick<ClusterView, 'phase'> & { readonly kind: OwnerKind; readonly cluster: string; readonly clusterUid: string };
 export type MachineView = ViewBy<typeof viewMachine>;
 export type OperationView = ViewBy<typeof viewOperation>;
 
@@ -39,6 +43,8 @@ export function viewCluster(state: ClusterState) {
     /** Provider host whose workers reach the cluster's machines, or "*" for a cluster of SSH hosts, which every worker reaches. */
     host: servingHost(state),
     phase: state.phase,
+    ...clusterAvailability(state),
+    ...viewVersions(state.machines, [desired.controlPlane, ...desired.machineDeployments]),
     revision: state.revision,
     createdAt: isoTime(state.createdAt),
     network: { podCIDR, serviceCIDR, serviceDomain },
@@ -53,6 +59,15 @@ export function viewCluster(state: ClusterState) {
     ...(repairing.length === 0 ? {} : { repairing }),
     ...(paused === undefined ? {} : { paused: { actor: paused.actor, reason: paused.reason ?? null, since: isoTime(paused.at) } }),
   } as const;
+}
+
+/** Returns a cluster's control plane and MachineDeployments as objects of their own. */
+export function viewOwners({ name: cluster, uid: clusterUid, phase, controlPlane, machineDeployments }: ClusterView): readonly OwnerView[] {
+  const view = (kind: OwnerKind, own: ReplicaView): OwnerView => {
+    const scaling = own.running < own.replicas ? 'ScalingUp' : own.running > own.replicas ? 'ScalingDown' : 'Running';
+    return { kind, cluster, clusterUid, phase: phase === 'Deleting' ? phase : scaling, ...own };
+  };
+  return [view('KubeadmControlPlane', controlPlane), ...machineDeployments.map((each) => view('MachineDeployment', each))];
 }
 
 /** Returns what waits for a maintenance window: an owner's rollout, a patch or a renewal. */
@@ -85,7 +100,7 @@ export function viewMachines(state: ClusterState): readonly MachineView[] {
 /** Returns a function that builds the view of a Machine. Values that all Machines of an owner share are computed only once. */
 function machineViewer(state: ClusterState) {
   const cluster = state.identity.name;
-  const down = machinesDown(state);
+  const [down, judge] = [machinesDown(state), machineAvailability(state)];
   const owners = [state.desired.controlPlane, ...state.desired.machineDeployments];
   const behind = new Map(owners.map((owner) => [owner, behindTemplate(state, owner)]));
   return (machine: Machine) => {
@@ -100,6 +115,7 @@ function machineViewer(state: ClusterState) {
       owner,
       phase,
       phaseSince: isoTime(machine.phaseSince),
+      ...judge(machine),
       version,
       /** True if the Machine has the current template of its owner. null: the Machine is being removed. */
       upToDate: isStaying(machine) && wanted !== undefined ? behind.get(wanted)?.has(name) !== true : null,
@@ -135,9 +151,32 @@ export function viewOperation(cluster: string, operation: Operation) {
 }
 
 function viewReplicas(state: ClusterState, role: MachineRole, { name, version, replicas }: DesiredControlPlane | DesiredMachineDeployment) {
-  const down = machinesDown(state);
-  const running = machinesOf(state.machines, { role, name }).filter((machine) => machine.phase === 'Running' && !down.has(machine.name));
-  return { name, version, replicas, running: running.length };
+  const [down, machines] = [machinesDown(state), machinesOf(state.machines, { role, name })];
+  const running = machines.filter((machine) => machine.phase === 'Running' && !down.has(machine.name)).length;
+  const judged = machines.map(machineAvailability(state)).map(({ available }) => available);
+  /** Number of available Machines. null: it cannot be seen. */
+  const available = judged.includes(null) ? null : judged.filter(Boolean).length;
+  return { name, version, runningVersions: runningVersions(machines), replicas, running, available };
+}
+
+function viewVersions(machines: readonly Machine[], owners: readonly { readonly version: string }[]) {
+  return { runningVersions: runningVersions(machines), wantedVersions: oldestFirst(owners) };
+}
+
+/** Returns the Kubernetes versions of the Machines that have a Node, oldest first. */
+export function runningVersions(machines: readonly Machine[]): readonly string[] {
+  return oldestFirst(machines.filter(mayHaveJoined));
+}
+
+function oldestFirst(all: readonly { readonly version: string }[]): readonly string[] {
+  return [...new Set(all.map(({ version }) => version))].toSorted((a, b) => (isOlder(a, b) ? -1 : 1));
+}
+
+/** Describes the versions that run, and those that are wanted if they differ, for example "v1.36.8 (wanted v1.37.3)". */
+export function describeVersions({ runningVersions: running, wantedVersions: wanted }: ReturnType<typeof viewVersions>): string {
+  const isReached = running.length > 0 && running.every((version) => wanted.includes(version));
+  const missing = isReached ? '' : ` (wanted ${wanted.join(', ')})`;
+  return `${running.join(', ') || '-'}${missing}`;
 }
 
 export function isoTime(milliseconds: number): string {

@@ -2,7 +2,7 @@ import { remediationConditions } from '../remediation/conditions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, summarize, type Condition } from '../state/conditions.ts';
 import { isMade, mayHaveJoined, type Machine } from '../state/machine.ts';
-import { type ClusterObservation, awaitedController } from '../state/observation.ts';
+import { type ClusterObservation, awaitedController, nodesByName } from '../state/observation.ts';
 import { describeDown } from './machines-down.ts';
 
 export type MachineConditions = { readonly machine: Machine; readonly conditions: readonly Condition[] };
@@ -20,9 +20,15 @@ export function describeMachineConditions(state: ClusterState, machine: Machine,
 export function machineConditions(machine: Machine, observation: ClusterObservation): MachineConditions {
   const parts = [infrastructureReady(machine, observation), nodeReady(machine, observation)];
   if (machine.role === 'control-plane' && mayHaveJoined(machine)) parts.push(apiServerReady(machine, observation));
+  if (machine.phase === 'Running') parts.push(...unhealthyPods(machine, observation));
   if (machine.phase !== 'Deleting') return { machine, conditions: [summarize('Ready', parts), ...parts] };
   const deleting = { reason: 'Deleting', message: 'the Machine is being removed', since: machine.phaseSince };
   return { machine, conditions: [condition('Ready', 'False', deleting), condition('Deleting', 'True', deleting), ...parts] };
+}
+
+function unhealthyPods({ name }: Machine, { components }: ClusterObservation): readonly Condition[] {
+  const unhealthy = components?.known === true ? components.value.filter(({ machine, healthy }) => machine === name && !healthy) : [];
+  return unhealthy.map(({ type, message }) => condition(type, 'False', { reason: 'PodUnhealthy', message }));
 }
 
 function infrastructureReady(machine: Machine, { machines }: ClusterObservation): Condition {
@@ -48,7 +54,7 @@ function nodeReady(machine: Machine, { nodes }: ClusterObservation): Condition {
     });
   }
   if (!nodes.known) return condition(type, 'Unknown', { reason: 'NotObserved', message: nodes.reason });
-  const node = nodes.value.find(({ name }) => name === machine.name);
+  const node = nodesByName(nodes.value).get(machine.name);
   if (node === undefined) return condition(type, 'False', { reason: 'NodeDoesNotExist', message: 'the API server knows no such Node' });
   if (node.uninitialized) return condition(type, 'False', { reason: 'Uninitialized', message: `it waits for ${awaitedController}` });
   return condition(type, node.ready, { reason: node.reason, message: node.ready === 'True' ? '' : node.message, since: node.readySince });

@@ -121,7 +121,7 @@ function lookAtApiServer({ state, infrastructure }: Seen): readonly string[] {
       ? infrastructure.value.some(({ name, unknown }) => name === running.name && unknown !== undefined)
       : running.infrastructure.ssh !== undefined;
   return abilitiesOf(running.infrastructure).hasShell && !isUnknown
-    ? [`slipway logs ${running.name}   (the log of the kubelet that runs the API server)`]
+    ? [`slipway logs ${running.name} --unit kube-apiserver   (the API server's log; without --unit, that of its kubelet)`]
     : [`slipway describe machine ${running.name}   (shows the state of the Machine and its API server)`];
 }
 

@@ -20,6 +20,7 @@ import { breakfixTicket, clusterAllocation, machine } from './machines.ts';
 import { approvalGate, datedWait, evidence, operation, operationVerb, skippedPhase, step, windowWait } from './operations.ts';
 import { backupSchedule, desiredCluster, helmOptions, resourceSet, rotations } from './specification.ts';
 import { exactly, flag, lines, objectOf } from './parts.ts';
+import type { Outage } from '../../domain/state/outage.ts';
 
 const fieldOverride = objectOf<FieldOverride>()({
   field: z.string(),
@@ -243,6 +244,13 @@ const failure = objectOf<Failure>()({
   evidence,
 });
 
+const outage = objectOf<Outage>()({
+  reason: z.enum(['QuorumLost', 'APIServerDown', 'Recovering']),
+  message: z.string(),
+  since: z.number(),
+  endedAt: z.number().exactOptional(),
+});
+
 export const stateFields = {
   identity: clusterIdentity,
   host: z.string(),
@@ -261,6 +269,7 @@ export const stateFields = {
   recovery: recovery.exactOptional(),
   webhooksAside: flag,
   health: controlPlaneHealth.exactOptional(),
+  outage: outage.exactOptional(),
   watchedSince: z.number().exactOptional(),
   defragmentedBytes: z.number().exactOptional(),
   alerts: z.array(machineAlert).exactOptional(),

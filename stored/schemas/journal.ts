@@ -5,7 +5,7 @@ import { flag, lines, objectOf } from './parts.ts';
 export const journalEntry = objectOf<JournalEntry>()({
   id: z.string().min(1),
   at: z.number(),
-  kind: z.enum(['command', 'step']),
+  kind: z.enum(['command', 'step', 'outage']),
   operation: z.string(),
   actor: z.string().exactOptional(),
   subject: z.string(),

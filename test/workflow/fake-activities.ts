@@ -310,6 +310,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
       await act('admitCluster');
       return { desired, placement: { installation: 'test', uid: `uid-${desired.name}`, host: 'local' } };
     },
+    listHistories: async () => ({ clusters: [], hasEarlier: false }),
     readHistory: async ({ name }) => {
       await act('readHistory');
       const uid = `uid-${name}`;

@@ -11,7 +11,9 @@ import {
   kubernetesVersionKey,
 } from '../contracts/search-attributes.ts';
 import { isAtRest, summarizeCluster } from '../../domain/status/summarize-cluster.ts';
-import { clusterSummaryKey, readClusterSummary } from '../contracts/cluster-summary.ts';
+import { clusterSummaryKey, operationsAtWorkKey, readClusterView } from '../contracts/cluster-summary.ts';
+import { runningVersions } from '../../domain/status/cluster-view.ts';
+import { isAtWork } from '../../domain/state/operation.ts';
 
 /**
  * Updates the search attributes for lists and the Web UI. Writes only changes, because each write adds an event to the
@@ -27,13 +29,24 @@ export function publishStatus(state: ClusterState): void {
   const wanted: readonly SearchAttributePair[] = [
     { key: clusterNameKey, value: state.identity.name },
     { key: clusterPhaseKey, value: state.phase },
-    { key: kubernetesVersionKey, value: state.desired.controlPlane.version },
+    { key: kubernetesVersionKey, value: runningVersions(state.machines)[0] ?? state.desired.controlPlane.version },
     { key: clusterHealthyKey, value: healthy },
     { key: clusterBlockedKey, value: state.operations.some(({ phase }) => phase === 'Blocked') },
   ];
   const { typedSearchAttributes: present } = workflowInfo();
   const changes = wanted.filter(({ key, value }) => present.get(key) !== value);
   if (changes.length > 0) upsertSearchAttributes(changes);
+}
+
+export function publishOperations({ operations }: ClusterState): void {
+  remember(
+    operationsAtWorkKey,
+    operations.filter(isAtWork).map(({ id }) => id),
+  );
+}
+
+function remember(key: string, value: unknown): void {
+  if (JSON.stringify(value) !== JSON.stringify(workflowInfo().memo?.[key])) upsertMemo({ [key]: value });
 }
 
 /**
@@ -45,7 +58,7 @@ export function showDetails(state: ClusterState): void {
 
 /**
  * Maximum size of the summary in characters of JSON. Temporal returns the memo with each row of a list, and MySQL
- * allows 64 KiB. Larger clusters are queried instead.
+ * allows 64 KiB. The Machines of larger clusters are queried instead.
  */
 const largest = 16 * 1024;
 
@@ -58,15 +71,15 @@ export class PublishedSummary {
   #version: number | undefined;
 
   withdrawOld({ version }: ClusterState): void {
-    if (version !== this.#version && readClusterSummary(workflowInfo().memo) !== undefined) upsertMemo({ [clusterSummaryKey]: undefined });
+    if (version !== this.#version && readClusterView(workflowInfo().memo) !== undefined) upsertMemo({ [clusterSummaryKey]: undefined });
   }
 
   publish(state: ClusterState): void {
     if (state.version === this.#version) return;
-    const summary = isAtRest(state) ? summarizeCluster(state) : undefined;
-    const text = JSON.stringify(summary);
-    if (text === undefined || text.length > largest) return this.withdrawOld(state);
-    if (text !== JSON.stringify(readClusterSummary(workflowInfo().memo))) upsertMemo({ [clusterSummaryKey]: summary });
+    const whole = isAtRest(state) ? summarizeCluster(state) : undefined;
+    const summary = whole && [whole, { cluster: whole.cluster }].find((each) => JSON.stringify(each).length <= largest);
+    if (summary === undefined) return this.withdrawOld(state);
+    remember(clusterSummaryKey, summary);
     this.#version = state.version;
   }
 }

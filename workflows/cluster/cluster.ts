@@ -31,7 +31,7 @@ import { chore } from '../contracts/activity-options.ts';
 import type { ClusterWorkflowInput, ClusterWorkflowResult } from '../contracts/contracts.ts';
 import { ClusterInbox } from './cluster-inbox.ts';
 import { ClusterRecorder } from './cluster-recorder.ts';
-import { publishStatus, showDetails, PublishedSummary } from './cluster-status.ts';
+import { publishOperations, publishStatus, showDetails, PublishedSummary } from './cluster-status.ts';
 import {
   alertsSignal,
   autoscaleSignal,
@@ -159,6 +159,7 @@ async function keepCluster(input: ClusterWorkflowInput, parts: Parts): Promise<C
     const scheduled = Promise.all([keep('keep the backup schedule', backupSchedule), keep('keep the patch schedule', patchSchedule)]);
     const webhooks = failures.attempt('put webhooks back', () => putLeftWebhooksBack(inbox));
     const [plan] = await Promise.all([reconcile(inbox, { recorder, skips, shortSteps, failures }), scheduled, webhooks, early]);
+    publishOperations(inbox.current());
     await recorder.keepUp();
     untilDue = {
       ...untilDue,

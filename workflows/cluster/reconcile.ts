@@ -34,6 +34,7 @@ import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { hasBegunAction, recordWatched } from '../../domain/remediation/unwatched.ts';
 import type { createUptimeActivities } from '../../activities/entry/uptime-activities.ts';
 import { ActivityFailure, proxyActivities } from '@temporalio/workflow';
+import { recordOutage } from '../../domain/status/availability.ts';
 
 const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...chore, summary: 'observe the cluster' });
 
@@ -50,7 +51,7 @@ export async function reconcile(
     failures,
   }: { readonly recorder: ClusterRecorder; readonly skips: SkipSignaller; readonly shortSteps: ShortSteps; readonly failures: Failures },
 ): Promise<StepPlan | undefined> {
-  inbox.update((state) => recordWindows(beginMaintenance(state, Date.now()), Date.now()));
+  inbox.update((state) => recordWindows(beginMaintenance(recordOutage(state, Date.now()), Date.now()), Date.now()));
   await remediateWatched(inbox);
   inbox.update((state) => beginDue(correctDrift(state, Date.now()), Date.now()));
   await ifBlocked(inbox, askForHosts);

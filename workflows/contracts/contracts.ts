@@ -13,7 +13,7 @@ import { anyHost } from '../../domain/state/serving-host.ts';
  * has its own task queues, so a worker never gets tasks of an older generation. Instead it continues that generation's
  * clusters from the store (docs/adr/0014-new-versions-restart-workflows.md).
  */
-export const workflowGeneration = 33;
+export const workflowGeneration = 34;
 
 export const controlTaskQueue = `slipway-${workflowGeneration}`;
 

@@ -34,6 +34,7 @@ export const requestKinds = {
   listAuditLogs: 'read',
   listBackupKeys: 'read',
   listBackups: 'read',
+  listHistories: 'read',
   listHosts: 'read',
   listKubeconfigs: 'read',
   listPools: 'read',

@@ -69,14 +69,14 @@ export async function admitClusters({ manifests }: Manifests) {
   return Promise.all(manifests.map((desired) => admitCluster({ desired })));
 }
 
-/** Reads a fleet whose workflow has ended. If there is no such fleet, returns the names of those that exist. */
+/** Reads a fleet whose workflow has ended. Without a name, or if there is no such fleet, returns the names of those that exist. */
 export async function readFleet({
   name,
   after,
 }: {
-  readonly name: string;
+  readonly name?: string;
   readonly after: number;
 }): Promise<{ readonly fleet?: FleetView; readonly names?: readonly string[] }> {
-  const { state, names } = await loadFleet({ name });
+  const { state, names } = await loadFleet(defined({ name }));
   return defined({ fleet: state && viewFleet(state, after), names });
 }

@@ -38,6 +38,7 @@ const withOwnAddresses = {
     const { cluster, addons } = await findCluster(request.cluster.identity.name);
     return requests.observeCluster({
       cluster,
+      components: request.components === true,
       data: request.data === true,
       volumes: request.volumes === true,
       ...(request.addons && { addons }),

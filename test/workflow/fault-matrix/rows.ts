@@ -249,6 +249,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   issueMachineAccess: asked,
   readMachineLogs: asked,
   observeCluster: asked,
+  listHistories: asked,
   readHistory: asked,
   readRevisions: asked,
   collectSupport: asked,
