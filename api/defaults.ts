@@ -1,8 +1,8 @@
 import type { ClusterNetwork } from './desired-cluster.ts';
 
-/** Default network of a Cluster. The range for Services is kubeadm's default; that for Pods comes from Cluster API's Docker templates. */
+/** Default network of a Cluster. The range for Services is kubeadm's default; that for Pods is flannel's, which homes do not use. */
 export const DEFAULT_NETWORK: ClusterNetwork = {
-  podCIDR: '192.168.0.0/16',
+  podCIDR: '10.244.0.0/16',
   serviceCIDR: '10.96.0.0/12',
   serviceDomain: 'cluster.local',
   apiServerPort: 6443,

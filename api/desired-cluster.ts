@@ -288,6 +288,8 @@ export type DesiredMachineDeployment = {
 export type ClusterNetwork = {
   /** IPv4 range. Dual stack is not supported; validation refuses it. */
   readonly podCIDR: string;
+  /** True if the manifest names no Pod network, so that a cluster that exists keeps its own. The flag is never stored. */
+  readonly podCIDRLeftOut?: true;
   readonly serviceCIDR: string;
   readonly serviceDomain: string;
   readonly apiServerPort: number;

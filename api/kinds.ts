@@ -83,6 +83,8 @@ export const apiVersionsOf = (kind: Kind): readonly string[] =>
     .map((version) => apiVersionOf(kind, version))
     .toReversed();
 
+export const newestApiVersionOf = (kind: Kind): string => apiVersionOf(kind, versionsOf(kind).at(-1));
+
 /** Returns the version that an apiVersion names; undefined if Slipway does not read it. */
 export const findVersion = (kind: Kind, apiVersion: unknown): Version | undefined =>
   versionsOf(kind).find((version) => apiVersionOf(kind, version) === apiVersion);

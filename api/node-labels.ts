@@ -1,17 +1,15 @@
-/** Label domains that Cluster API copies from a Machine to its Node. */
-const ROLE_DOMAIN = 'node-role.kubernetes.io';
-const SYNCED_DOMAINS = ['node-restriction.kubernetes.io', 'node.cluster.x-k8s.io'];
+/** Label domains that Cluster API copies from a Machine to its Node, although a kubelet may not set most of them. */
+const SYNCED_DOMAINS = /^node-role\.kubernetes\.io$|(^|\.)(node-restriction\.kubernetes\.io|node\.cluster\.x-k8s\.io)$/;
+/** Domains whose other labels belong to the kubelet, a cloud, Cluster API or Slipway. */
+const RESERVED_DOMAINS = /(^|\.)(kubernetes\.io|k8s\.io|x-k8s\.io|slipway\.dev)$/;
 const ANNOTATION_DOMAIN = 'node.cluster.x-k8s.io';
 
-/**
- * Returns the Machine labels that Cluster API copies to the Node, such as node-role.kubernetes.io/*. Slipway sets them through the
- * Kubernetes API, because a kubelet is not allowed to set most of them.
- */
+/** Returns the labels of a Machine template that Slipway keeps on its Nodes. Unlike in Cluster API, ordinary ones are among them. */
 export const selectNodeLabels = (machineLabels: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(machineLabels).filter(([key]) => {
-      const domain = key.split('/')[0] ?? '';
-      return domain === ROLE_DOMAIN || SYNCED_DOMAINS.some((synced) => domain === synced || domain.endsWith(`.${synced}`));
+      const domain = key.includes('/') ? (key.split('/')[0] ?? '') : '';
+      return SYNCED_DOMAINS.test(domain) || !RESERVED_DOMAINS.test(domain);
     }),
   );
 

@@ -20,7 +20,10 @@ export async function timedCalls({ root, cluster, manifest, typed, time, plan }:
     ['up'],
     ['status'],
     ['ui'],
-    ...['clusters', 'machinedeployments', 'machines', 'operations', 'remediations', 'software', 'hosts', 'backups'].map((kind) => ['get', kind]),
+    ...['clusters', 'machinedeployments', 'machines', 'operations', 'remediations', 'software', 'hosts', 'backups'].map((kind) => [
+      'get',
+      kind,
+    ]),
     ['get', 'manifest', cluster],
     ['get', 'kubeconfig', cluster],
     ['describe', 'cluster', cluster],
@@ -42,7 +45,12 @@ export async function timedCalls({ root, cluster, manifest, typed, time, plan }:
     ['delete', 'cluster', cluster, '--dry-run'],
     ['support-bundle', cluster, '-f', join(root, 'bundle.tgz')],
   ];
-  const nameOf = (words: readonly string[]): string => words.filter((word) => !word.startsWith(root)).join(' ').replace(/ -f|--replicas.*/, '').trim();
+  const nameOf = (words: readonly string[]): string =>
+    words
+      .filter((word) => !word.startsWith(root))
+      .join(' ')
+      .replace(/ -f|--replicas.*/, '')
+      .trim();
   return {
     node: async () => (await runCommand(process.execPath, ['--eval', ''])).seconds,
     ...Object.fromEntries(commands.map((words) => [nameOf(words), () => time(...words)])),

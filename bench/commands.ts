@@ -28,7 +28,12 @@ async function timeCalls(scene: Scene): Promise<Times> {
 }
 
 function compare(title: string, tenth: Times, whole: Times): void {
-  const rows = Object.entries(whole).map(([name, seconds]) => [name, (tenth[name] ?? 0).toFixed(3), seconds.toFixed(3), (seconds / (tenth[name] ?? 0)).toFixed(1)]);
+  const rows = Object.entries(whole).map(([name, seconds]) => [
+    name,
+    (tenth[name] ?? 0).toFixed(3),
+    seconds.toFixed(3),
+    (seconds / (tenth[name] ?? 0)).toFixed(1),
+  ]);
   printTable([title, 'SECONDS AT A TENTH', 'SECONDS', 'RATIO'], rows);
 }
 
@@ -44,7 +49,8 @@ async function small(scene: Scene) {
   const rows = Object.entries(seconds).map(([name, each]) => [name, each.toFixed(3), (each / (seconds['node'] ?? 0)).toFixed(1)]);
   printTable(['ONE SMALL CLUSTER', 'SECONDS', 'STARTS OF NODE'], rows);
   const late = { cli: await times(() => scene.lateness('cli')), client: await times(() => scene.lateness('client')) };
-  for (const [name, all] of Object.entries(late)) print(`the ${name} sees an operation's end at most ${Math.max(...all).toFixed(2)} s late`);
+  for (const [name, all] of Object.entries(late))
+    print(`the ${name} sees an operation's end at most ${Math.max(...all).toFixed(2)} s late`);
   return { seconds, late };
 }
 
@@ -55,7 +61,10 @@ async function large(scene: Scene) {
   const whole = await timeCalls(scene);
   compare(`${flags.workers} WORKERS`, tenth, whole);
   const beside = median(
-    await times(async () => (await Promise.all([scene.plan(), delay(500 * (whole['plan a rollout'] ?? 0)).then(() => scene.time('get', 'clusters'))]))[1]),
+    await times(
+      async () =>
+        (await Promise.all([scene.plan(), delay(500 * (whole['plan a rollout'] ?? 0)).then(() => scene.time('get', 'clusters'))]))[1],
+    ),
   );
   print(`get clusters beside that plan, over its usual time: ${(beside / (whole['get clusters'] ?? 0)).toFixed(1)}`);
   const rollout = flags.rollout === 0 ? undefined : await scene.rollOut();
@@ -89,7 +98,9 @@ async function many(scene: Scene) {
   const whole = await timeCalls(scene);
   compare(`${flags.clusters} CLUSTERS`, tenth, whole);
   const up = await scene.restartWorker();
-  print(`the worker at rest: ${withoutDeleted.toFixed(3)} of a core, and ${withDeleted.toFixed(3)} with ${10 * flags.clusters} deleted clusters`);
+  print(
+    `the worker at rest: ${withoutDeleted.toFixed(3)} of a core, and ${withDeleted.toFixed(3)} with ${10 * flags.clusters} deleted clusters`,
+  );
   print(`up: ${up.toFixed(1)} s, ${(up / emptyUp).toFixed(1)} times that of an empty installation`);
   return { tenth, whole, hundreds, withoutDeleted, withDeleted, emptyUp, up };
 }

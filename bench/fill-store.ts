@@ -16,14 +16,20 @@ export async function addDeletedClusters(scene: Scene, count: number) {
   const { uid = '' } = (await scene.typed.get(name)) ?? {};
   await scene.slipway('delete', 'cluster', name, '--yes');
   // The tombstone goes first, so that the worker takes no copy for a live cluster.
-  const own = (await store.list(`clusters/${uid}/`)).toSorted((a, b) => Number(b.endsWith('deleted.json')) - Number(a.endsWith('deleted.json')));
+  const own = (await store.list(`clusters/${uid}/`)).toSorted(
+    (a, b) => Number(b.endsWith('deleted.json')) - Number(a.endsWith('deleted.json')),
+  );
   const keys = [...own, ...(await store.list(`names/${name}/`))];
   const files = await Promise.all(keys.map(async (key) => [key, Buffer.from((await store.get(key)) ?? []).toString()] as const));
   const addMore = (more: number) =>
-    inLanes(Array.from({ length: more }, () => randomUUID()), 20, async (copy) => {
-      const rename = (text: string): string => text.replaceAll(uid, copy).replaceAll(name, `deleted-${copy.slice(0, 8)}`);
-      for (const [key, text] of files) await store.put(rename(key), Buffer.from(rename(text)));
-    });
+    inLanes(
+      Array.from({ length: more }, () => randomUUID()),
+      20,
+      async (copy) => {
+        const rename = (text: string): string => text.replaceAll(uid, copy).replaceAll(name, `deleted-${copy.slice(0, 8)}`);
+        for (const [key, text] of files) await store.put(rename(key), Buffer.from(rename(text)));
+      },
+    );
   await addMore(count - 1);
   return { addMore };
 }

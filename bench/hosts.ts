@@ -61,7 +61,7 @@ async function createOnHosts(): Promise<void> {
   );
   await slipway('host', 'import', '-f', list, '--trust-on-first-use');
   const options = ['--infrastructure', 'ssh', '--kubernetes-version', versions.kubernetes, '--worker-machine-count', '0'];
-  const documents = [...parseAllDocuments((await slipway('generate', 'cluster', name, ...options)).output)];
+  const documents = [...parseAllDocuments((await slipway('generate', 'cluster', '--long', name, ...options)).output)];
   for (const template of documents.filter((document) => document.get('kind') === 'SSHMachineTemplate')) {
     const pool = String(template.getIn(['metadata', 'name'])).endsWith('-control-plane') ? 'control-plane' : 'workers';
     template.setIn(['spec', 'template', 'spec', 'pool'], pool);

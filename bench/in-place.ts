@@ -47,7 +47,7 @@ async function upgrade(checkout: string) {
   await using lab = await startHomeLab(root, { count: 3, label: name });
   await slipway(...lab.importHosts);
   const apply = async (version: string): Promise<number> => {
-    const { output } = await slipway('generate', 'cluster', name, '--infrastructure', 'ssh', '--kubernetes-version', version);
+    const { output } = await slipway('generate', 'cluster', '--long', name, '--infrastructure', 'ssh', '--kubernetes-version', version);
     const edits = { ...heldByControlPlanes(lab.freeAddress(200)), 'KubeadmControlPlane spec.replicas': 3 };
     return (await slipway(...(await lab.write(output, edits)))).seconds;
   };

@@ -4,7 +4,12 @@ import { once } from 'node:events';
 export type Timed = { readonly seconds: number; readonly output: string };
 
 /** Runs a command to its end, and returns both outputs as one text. @throws with its last lines if it exits above `worstCode` */
-export async function runCommand(command: string, args: readonly string[], env: NodeJS.ProcessEnv = process.env, worstCode = 0): Promise<Timed> {
+export async function runCommand(
+  command: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = process.env,
+  worstCode = 0,
+): Promise<Timed> {
   const startedAt = performance.now();
   const child = spawn(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
   const chunks: Buffer[] = [];

@@ -18,7 +18,7 @@ const { slipway, root } = installation;
 await using lab = await startHomeLab(root, { count: replicas + spare, label: 'bench-settings' });
 await slipway(...lab.importHosts);
 const options = ['--infrastructure', 'ssh', '--control-plane-machine-count', String(replicas), '--virtual-address', lab.freeAddress(200)];
-const { output: generated } = await slipway('generate', 'cluster', 'bench-settings', ...options);
+const { output: generated } = await slipway('generate', 'cluster', '--long', 'bench-settings', ...options);
 await slipway(...(await lab.write(generated)));
 
 let hours = 1;

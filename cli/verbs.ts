@@ -28,6 +28,7 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
       summary: 'print the manifest of a cluster, add-on, tenant or remediation policy',
       load: () => import('./commands/generate.ts'),
     },
+    { verb: 'validate', summary: 'check manifests, without an installation', load: () => import('./commands/validate.ts') },
     { verb: 'plan', summary: 'show what an apply would do, step by step', load: () => import('./commands/plan.ts') },
     {
       verb: 'apply',
@@ -49,7 +50,11 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
     { verb: 'delete', summary: 'delete a cluster and all that belongs to it', load: () => import('./commands/delete.ts') },
   ],
   'Looking at clusters': [
-    { verb: 'get', summary: 'list clusters, machines, operations; print a kubeconfig', load: () => import('./commands/get.ts') },
+    {
+      verb: 'get',
+      summary: 'list clusters, machines, operations; print a kubeconfig or manifest',
+      load: () => import('./commands/get.ts'),
+    },
     { verb: 'describe', summary: 'show a cluster as a tree with its conditions', load: () => import('./commands/describe.ts') },
     { verb: 'watch', summary: 'follow what a cluster is doing', load: () => import('./commands/watch.ts') },
     { verb: 'history', summary: 'show the history of a cluster, even of a deleted one', load: () => import('./commands/history.ts') },

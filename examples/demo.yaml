@@ -10,8 +10,6 @@ metadata:
   name: demo
 spec:
   clusterNetwork:
-    pods:
-      cidrBlocks: ["192.168.0.0/16"] # each Node takes a /24 of it
     services:
       cidrBlocks: ["10.128.0.0/12"]
     serviceDomain: cluster.local

@@ -6,8 +6,6 @@ metadata:
   name: ha
 spec:
   clusterNetwork:
-    pods:
-      cidrBlocks: ["192.168.0.0/16"]
     services:
       cidrBlocks: ["10.128.0.0/12"]
   infrastructureRef:

@@ -7,8 +7,6 @@ metadata:
 spec:
   clusterNetwork:
     apiServerPort: 6443
-    pods:
-      cidrBlocks: ["192.168.0.0/16"]
     services:
       cidrBlocks: ["10.128.0.0/12"]
     serviceDomain: cluster.local

@@ -16,8 +16,6 @@ metadata:
     slipway.dev/approve-before: after-canary
 spec:
   clusterNetwork:
-    pods:
-      cidrBlocks: [192.168.0.0/16]
     services:
       cidrBlocks: [10.128.0.0/16]
   controlPlaneRef:

@@ -7,8 +7,6 @@ metadata:
   name: newer
 spec:
   clusterNetwork:
-    pods:
-      cidrBlocks: [192.168.0.0/16]
     services:
       cidrBlocks: [10.128.0.0/16]
     serviceDomain: cluster.local

@@ -1,8 +1,16 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { compareManifest, type Comparison, whyUnfinished } from '../../domain/fleet/fleet-plan.ts';
-import { type FleetState, membersOf } from '../../domain/fleet/fleet-state.ts';
-import { judgeHealth, judgeState, unmanaged, type Verdict, type Expected, isTakenBack } from '../../domain/fleet/judge-member.ts';
+import { type FleetState, membersOf, type StoredManifest } from '../../domain/fleet/fleet-state.ts';
+import {
+  judgeHealth,
+  judgeState,
+  unmanaged,
+  type Verdict,
+  type Expected,
+  isTakenBack,
+  replicasOf,
+} from '../../domain/fleet/judge-member.ts';
 import type { WatchResult } from '../../domain/fleet/record-progress.ts';
 import type { Uptime } from '../watch/uptime.ts';
 import { operationKind } from '../../domain/state/operation-kinds.ts';
@@ -20,6 +28,9 @@ import { summarizeCluster } from '../../domain/status/summarize-cluster.ts';
 import { hasSpecification } from '../../domain/commands/apply.ts';
 import type { OwningFleet } from '../../domain/fleet/other-fleets.ts';
 import { viewFleet } from '../../domain/fleet/view-fleet.ts';
+import { canonicalHash } from '../../domain/rollout/canonical-hash.ts';
+import { RevisionNotFoundError } from '../runtime/request-errors.ts';
+import { clusterKey } from '../store/store-keys.ts';
 
 type Deps = Pick<Services, 'records' | 'clusters' | 'now'> & {
   readonly store: Store;
@@ -31,6 +42,8 @@ type Deps = Pick<Services, 'records' | 'clusters' | 'now'> & {
 };
 
 const watchedKeyOf = (fleet: string): string => `fleets-watched/${fleet}.json`;
+
+const manifestKeyOf = (uid: string, id: string): string => clusterKey(uid, 'manifests', `${id}.json`);
 
 /** Activities of a fleet: they compare its manifests with the clusters, watch the clusters, and keep its state in the store. */
 export function createFleetActivities({ store, records, clusters, findResting, routed, uptime, now }: Deps) {
@@ -87,17 +100,32 @@ export function createFleetActivities({ store, records, clusters, findResting, r
     async compareManifests(request: {
       readonly manifests: readonly DesiredCluster[];
       readonly fetchId?: string;
+      readonly isOfReader?: true;
     }): Promise<readonly Comparison[]> {
-      const { manifests, fetchId } = request;
+      const { manifests, fetchId, isOfReader } = request;
       return inBatches(manifests, 10, async (desired) => {
         const cluster = await readSpecification(desired.name);
         const manifest = await routed
-          .previewManifest({ desired, ...defined({ uid: cluster?.identity.uid, fetchId }) })
+          .previewManifest({ desired, ...defined({ uid: cluster?.identity.uid, fetchId, isOfReader }) })
           .catch((error: unknown) => {
             throw error instanceof Error ? Object.assign(error, { message: `cluster ${desired.name}: ${error.message}` }) : error;
           });
         return { ...compareManifest(manifest, cluster), ...defined({ unfinished: cluster?.unfinished }) };
       });
+    },
+
+    /** Keeps a manifest until its cluster's turn, because all of a fleet's may not fit into one payload. */
+    async storeManifest({ uid, desired }: { readonly uid: string; readonly desired: DesiredCluster }): Promise<StoredManifest> {
+      const id = canonicalHash(desired);
+      await store.put(manifestKeyOf(uid, id), encodeDocument('revision', { revision: 1, desired, actor: '', reason: '', at: now() }));
+      return { id, replicas: replicasOf(desired) };
+    },
+
+    /** @throws RevisionNotFoundError */
+    async loadManifest({ uid, id }: { readonly uid: string; readonly id: string }): Promise<DesiredCluster> {
+      const found = await readDocument(store, 'revision', manifestKeyOf(uid, id));
+      if (found !== undefined) return found.desired;
+      throw new RevisionNotFoundError('the store has lost the manifest that waited for this cluster; apply the fleet again');
     },
 
     async watchMembers(request: WatchRequest): Promise<WatchResult> {

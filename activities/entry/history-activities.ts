@@ -1,5 +1,11 @@
 import { defined } from '../../api/defined.ts';
-import { pageOf, selectNewest, type ClusterCommands, type ClusterIncarnation, type JournalPage } from '../../domain/journal/journal-page.ts';
+import {
+  pageOf,
+  selectNewest,
+  type ClusterCommands,
+  type ClusterIncarnation,
+  type JournalPage,
+} from '../../domain/journal/journal-page.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import type { UndoTarget } from '../../domain/commands/undo.ts';
 import { chooseUndoTarget, revisionHistory } from '../../domain/commands/revision-history.ts';
@@ -7,13 +13,16 @@ import { ClusterNotFoundError, RevisionNotFoundError } from '../runtime/request-
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
+import type { ClusterRevision } from '../../stored/cluster-record.ts';
 
 const sideBySide = 100;
 /** A delete ends this long after its tombstone at most, unless it is interrupted. */
 const endingMs = 60_000;
 
 /** Reads a cluster's history from the store. The history outlives both the cluster and Temporal's retention period. */
-export function createHistoryActivities(deps: { readonly records: Pick<ClusterRecords, 'list' | 'listEnded' | 'listByName' | 'readJournal' | 'listRevisions'> }) {
+export function createHistoryActivities(deps: {
+  readonly records: Pick<ClusterRecords, 'load' | 'list' | 'listEnded' | 'listByName' | 'readJournal' | 'listRevisions'>;
+}) {
   const { records } = deps;
   const findIncarnation = async (name: string, wanted: string | undefined) => {
     const clusters = await records.listByName(name);
@@ -54,6 +63,21 @@ export function createHistoryActivities(deps: { readonly records: Pick<ClusterRe
       const { name, uid: wanted, ...page } = request;
       const { uid, clusters } = await findIncarnation(name, wanted);
       return { ...pageOf(await records.readJournal(uid), page), uid, clusters };
+    },
+
+    /** Returns a revision of a cluster, by default the newest. @throws ClusterNotFoundError, RevisionNotFoundError */
+    async readSpecification({
+      name,
+      revision,
+    }: {
+      name: string;
+      revision?: number;
+    }): Promise<Pick<ClusterRevision, 'revision' | 'desired'>> {
+      const { uid } = await findIncarnation(name, undefined);
+      const found = revision === undefined ? await records.load(uid) : (await records.listRevisions(uid, revision - 1))[0];
+      if (found !== undefined && found.revision === (revision ?? found.revision))
+        return { revision: found.revision, desired: found.desired };
+      throw new RevisionNotFoundError(`cluster ${name} has no revision ${revision}. To list them: slipway rollout history cluster/${name}`);
     },
 
     /**

@@ -38,6 +38,7 @@ import { findStored, type PoolsRequest, previewPools, previewRoom, requireChange
 import { comparePool } from '../../domain/plan/pool-changes.ts';
 import type { PoolPlan } from '../../domain/plan/pool-plan.ts';
 import { freeHost, type FreeRequest } from '../hosts/volume-files.ts';
+import { hasStandIn } from '../../api/secrets/stand-in.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
 export function createInventoryActivities(deps: {
@@ -86,10 +87,20 @@ export function createInventoryActivities(deps: {
     previewRoom: (request: RoomRequest) => previewRoom(inventory, request),
 
     /** Returns what storing these sealed pools would change. Runs no provisioner. @throws PoolRefusedError */
-    async comparePools({ pools }: { readonly pools: readonly string[] }): Promise<readonly PoolPlan[]> {
-      const plans = pools.map(unsealPool).map(async (pool) => {
-        await requireChangeable(deps, pool, cancellationSignal());
-        const stored = await findStored(inventory, pool.name);
+    async comparePools({
+      pools,
+      isOfReader,
+    }: {
+      readonly pools: readonly string[];
+      readonly isOfReader?: true;
+    }): Promise<readonly PoolPlan[]> {
+      const plans = pools.map(unsealPool).map(async (given) => {
+        // That check logs in through the manifest's jump host.
+        if (!isOfReader) await requireChangeable(deps, given, cancellationSignal());
+        const stored = await findStored(inventory, given.name);
+        const storedVariable = (name: string) => stored?.pool.provisioner.env.find((each) => each.name === name);
+        const env = given.provisioner.env.map((each) => (hasStandIn(each.value) ? storedVariable(each.name) : undefined) ?? each);
+        const pool = { ...given, provisioner: { ...given.provisioner, env } };
         // `slipway plan` asks for no passphrase, so it leaves a locked key out.
         const jumpHost = pool.jumpHost && {
           ...pool.jumpHost,

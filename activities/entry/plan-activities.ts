@@ -27,6 +27,8 @@ import { AdmissionRefusedError } from '../runtime/request-errors.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import { isOverSsh, toCluster, withRoutes } from '../runtime/placement.ts';
 import type { HeldData } from '../../domain/state/observation.ts';
+import { keepPodNetwork } from '../../domain/state/new-cluster.ts';
+import { previewForReader } from '../helm/preview-for-reader.ts';
 
 /** Timeout in milliseconds for each read of a cluster's state. After it the result counts as unknown, and the planner waits. */
 const patienceMs = 8000;
@@ -38,7 +40,7 @@ const etcdPatienceMs = 15_000;
  * @param compare compares a cluster that did not answer at the worker's start with the store, before the planner acts on its first answer
  */
 export function createPlanActivities(services: Services, compare?: (uid: string) => Promise<void>) {
-  const { clusters, provider, workload, members, bootstrapper, secrets, box, now } = services;
+  const { clusters, records, provider, workload, members, bootstrapper, secrets, box, now } = services;
   const observe = createObserver({ now, patienceMs });
   const observeEtcd = createObserver({ now, patienceMs: etcdPatienceMs });
   const observeAll = createObserver({ now, patienceMs: dataPatienceMs });
@@ -102,9 +104,13 @@ export function createPlanActivities(services: Services, compare?: (uid: string)
       readonly desired: DesiredCluster;
       readonly uid?: string;
       readonly fetchId?: string;
+      readonly isOfReader?: true;
     }): Promise<DesiredCluster> {
-      const { desired, uid = 'new', fetchId } = request;
+      const { uid = 'new', fetchId } = request;
+      const stored = request.uid === undefined ? undefined : (await records.load(request.uid))?.desired;
+      const desired = keepPodNetwork(request.desired, stored);
       await checkImages(provider, desired);
+      if (request.isOfReader) return previewForReader(services, desired, { uid, stored });
       const withCharts = await fetchCharts(services, desired, {
         isPlan: true,
         fetchId,

@@ -24,6 +24,7 @@ import { createSshKey } from '../pki/ssh-keys.ts';
 import { lendKey } from '../hosts/host-of-machine.ts';
 import { type RunningSoftware, readSoftwareScript, parseOrigins, parseSoftware } from '../../domain/version/running-software.ts';
 import { crashesScript, podLogScript } from '../../domain/kubeadm/pod-logs.ts';
+import { keepPodNetwork } from '../../domain/state/new-cluster.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 type MachineReference = SshReach & { readonly name: string; readonly uid: string };
@@ -76,8 +77,8 @@ export function createRequestActivities(
      * replaces them with references. `host` is the provider host that the user asked for.
      */
     async admitCluster(request: { desired: DesiredCluster; host?: string }): Promise<Admitted> {
-      const { desired } = request;
-      const uid = await records.reserveUid(desired.name);
+      const uid = await records.reserveUid(request.desired.name);
+      const desired = keepPodNetwork(request.desired, (await records.load(uid))?.desired);
       const lacksWorkflow = async () => (await records.load(uid)) !== undefined && !(await deps.isManaged(desired.name));
       if ((await lacksWorkflow()) && (await deps.continueCluster(desired.name).then(lacksWorkflow))) {
         throw new AdmissionRefusedError(
@@ -99,6 +100,15 @@ export function createRequestActivities(
         desired: await mapSecretsAsync(withCharts, intern),
         placement: { installation: deps.installation, uid, host: deps.host },
       };
+    },
+
+    /** Returns secrets of a live cluster's manifests as JSON, by their fingerprints. Leaves out those that the store lacks. */
+    async revealSecrets(request: { cluster: string; fingerprints: readonly string[]; recipient: string }): Promise<{ sealed: string }> {
+      const { uid } = (await records.findByName(request.cluster))?.identity ?? {};
+      const { interned, delivered } = uid === undefined ? { interned: {}, delivered: {} } : await secrets.listReferenced(uid);
+      const all: Readonly<Record<string, string>> = { ...interned, ...delivered };
+      const texts = Object.fromEntries(request.fingerprints.map((fingerprint) => [fingerprint, all[`${uid}/${fingerprint}`]]));
+      return { sealed: seal(request.recipient, JSON.stringify(texts), 'secrets') };
     },
 
     /** Returns a key that opens only this Machine, and only for two minutes. */

@@ -109,7 +109,9 @@ export async function openPostgresValues(
     },
     async list(prefix, without = new Set()) {
       assertStorePrefix(prefix);
-      return (await run<{ key: string }>(`list ${prefix} in`, LIST, [prefix, Iterator.from(without.keys()).toArray()])).map(({ key }) => key);
+      return (await run<{ key: string }>(`list ${prefix} in`, LIST, [prefix, Iterator.from(without.keys()).toArray()])).map(
+        ({ key }) => key,
+      );
     },
     close: () => pool.end(),
   };

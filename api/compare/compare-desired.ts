@@ -20,6 +20,8 @@ import { defined } from '../defined.ts';
 import { nameOpenStackPool } from '../provider-name.ts';
 import { BUILT_IN_RULES, type DesiredRemediation, type MachineHealthCheck, type RemediationRule } from '../remediation.ts';
 import { writeSeconds } from '../validation/durations.ts';
+import { withoutEmpty } from '../generate/without-empty.ts';
+import type { Taint } from '../taint.ts';
 
 export type NamedObject = { readonly kind: Kind; readonly name: string };
 
@@ -64,7 +66,11 @@ export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): 
     kind: 'MachineDeployment',
     fields: DEPLOYMENT_FIELDS,
     view: fillIn,
-    summarise: ({ replicas, version }) => ({ replicas, version }),
+    summarise: ({ replicas, version, machineMetadata: { labels }, taints, nodeRegistration }) => ({
+      replicas,
+      version,
+      ...withoutEmpty({ labels, taints: [...(taints ?? []), ...(nodeRegistration.taints ?? [])].map(describeTaint) }),
+    }),
     effect: 'machines',
   }),
   ...compareNamed({
@@ -228,6 +234,8 @@ const compareFields = (object: NamedObject, fields: readonly Field[], previous: 
       ...defined({ note }),
     };
   });
+
+const describeTaint = ({ key, value, effect }: Taint): string => `${key}${value ? `=${value}` : ''}:${effect}`;
 
 const asItIs = (value: unknown): unknown => value;
 

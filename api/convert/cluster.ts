@@ -149,6 +149,7 @@ const ownMetadata = (manifest: MetaManifest): { readonly metadata?: Metadata } =
 
 const convertNetwork = ({ metadata, spec }: Manifests['Cluster']): ClusterNetwork => ({
   podCIDR: spec.clusterNetwork?.pods?.cidrBlocks?.[0] ?? DEFAULT_NETWORK.podCIDR,
+  ...(spec.clusterNetwork?.pods?.cidrBlocks?.[0] === undefined && { podCIDRLeftOut: true }),
   serviceCIDR: spec.clusterNetwork?.services?.cidrBlocks?.[0] ?? DEFAULT_NETWORK.serviceCIDR,
   serviceDomain: spec.clusterNetwork?.serviceDomain ?? DEFAULT_NETWORK.serviceDomain,
   apiServerPort: spec.clusterNetwork?.apiServerPort ?? DEFAULT_NETWORK.apiServerPort,

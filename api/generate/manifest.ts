@@ -77,14 +77,14 @@ const selectOwn = (problems: readonly ManifestProblem[]): readonly ManifestProbl
  * Returns the Pod and Service networks for a generated manifest. Clusters of 256 or more Machines get a larger Pod network, because a /16
  * holds only 256 Node subnets and a rollout needs a spare one.
  */
-const networkFor = (machines: number, isOfHosts: boolean) => ({
-  // Clusters on SSH hosts get Flannel's Pod network, because the template's 192.168.0.0/16 overlaps many home networks.
-  pods: { cidrBlocks: [machines < 256 ? (isOfHosts ? FLANNEL_NETWORK : DEFAULT_NETWORK.podCIDR) : LARGE_POD_NETWORK] },
-  serviceDomain: DEFAULT_NETWORK.serviceDomain,
-  services: { cidrBlocks: ['10.128.0.0/12'] },
-});
+export const networkFor = ({ controlPlaneMachineCount, workerMachineCount, infrastructure }: GenerateOptions) => {
+  const isLarge = controlPlaneMachineCount + workerMachineCount >= 256;
+  // A cluster in Docker gets the default, so that one that exists keeps the network that it has.
+  const pods = isLarge ? LARGE_POD_NETWORK : infrastructure === 'ssh' ? DEFAULT_NETWORK.podCIDR : undefined;
+  const services = { cidrBlocks: ['10.128.0.0/12'] };
+  return { ...(pods !== undefined && { pods: { cidrBlocks: [pods] } }), serviceDomain: DEFAULT_NETWORK.serviceDomain, services };
+};
 
-const FLANNEL_NETWORK = '10.244.0.0/16';
 /** Pod network for large clusters: Flannel's usual /16, widened to a /14. It has room for 1024 Nodes with a /24 each. */
 const LARGE_POD_NETWORK = '10.244.0.0/14';
 
@@ -115,7 +115,7 @@ const makeDocuments = (options: GenerateOptions): readonly Fields[] => {
   const refer = (kind: ClusterKind, target: string): Fields => form.refer({ kind, name: target, namespace });
   return [
     make('Cluster', name, {
-      clusterNetwork: networkFor(controlPlaneMachineCount + workerMachineCount, options.infrastructure === 'ssh'),
+      clusterNetwork: networkFor(options),
       controlPlaneRef: refer('KubeadmControlPlane', controlPlane),
       infrastructureRef: refer(infrastructureCluster, name),
     }),
@@ -156,42 +156,45 @@ const inPool = (pool: string, cloud: CloudName): typeof HOSTS => ({
   ...(CLOUDS[cloud].balances && { infrastructureSpec: { loadBalancer: { pool } } }),
 });
 
-/** Returns the pool of a cloud, with room for twice the Machines, and a Secret that refers to the variable with its token. */
+/** Returns the spec of a cloud's pool without its token. It has room for twice the Machines. */
+export const describePool = (cloud: NonNullable<GenerateOptions['cloud']>, machines: number) => {
+  const parameters: Fields = { ...CLOUDS[cloud.name].parameters, ...cloud.parameters };
+  const maxMachines = Math.max(DEFAULT_PROVISIONER.maxMachines, Math.min(2 * machines, LIMITS.hosts));
+  return { provisioner: { command: `slipway-${cloud.name}`, parameters, maxMachines }, ...defined({ nodeNetwork: parameters['network'] }) };
+};
+
+/** Returns the pool of a cloud, and a Secret that refers to the variable with its token. */
 const makePool = (
   metadata: { readonly name: string; readonly namespace: string },
   cloud: NonNullable<GenerateOptions['cloud']>,
   machines: number,
 ): readonly Fields[] => {
-  const { variable, parameters: defaults } = CLOUDS[cloud.name];
-  const [parameters, secret]: [Fields, string] = [{ ...defaults, ...cloud.parameters }, `${metadata.name}-${cloud.name}`];
-  const provisioner = {
-    command: `slipway-${cloud.name}`,
-    env: [{ name: variable, valueFrom: { secretKeyRef: { name: secret, key: 'token' } } }],
-    parameters,
-    maxMachines: Math.max(DEFAULT_PROVISIONER.maxMachines, Math.min(2 * machines, LIMITS.hosts)),
-  };
+  const [{ variable }, pool, secret] = [CLOUDS[cloud.name], describePool(cloud, machines), `${metadata.name}-${cloud.name}`];
+  const env = [{ name: variable, valueFrom: { secretKeyRef: { name: secret, key: 'token' } } }];
   return [
     {
       apiVersion: apiVersionOf('SSHHostPool'),
       kind: 'SSHHostPool',
       metadata,
-      spec: { provisioner, ...defined({ nodeNetwork: parameters['network'] }) },
+      spec: { ...pool, provisioner: { ...pool.provisioner, env } },
     },
     { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, name: secret }, stringData: { token: `\${${variable}}` } },
   ];
 };
 
-/** Returns a BackupSchedule with the defaults written out, so that users see what they can change. */
+/** Returns the spec of a BackupSchedule with the defaults written out, so that users see what they can change. */
+export const describeSchedule = (clusterName: string): Fields => ({
+  clusterName,
+  schedule: DEFAULT_BACKUP_SCHEDULE.cron,
+  keep: DEFAULT_BACKUP_SCHEDULE.keep,
+  drillEvery: `${HOSTS_DRILL_HOURS}h`,
+});
+
 const makeSchedule = (name: string, namespace: string): Fields => ({
   apiVersion: apiVersionOf('BackupSchedule'),
   kind: 'BackupSchedule',
   metadata: { name, namespace },
-  spec: {
-    clusterName: name,
-    schedule: DEFAULT_BACKUP_SCHEDULE.cron,
-    keep: DEFAULT_BACKUP_SCHEDULE.keep,
-    drillEvery: `${HOSTS_DRILL_HOURS}h`,
-  },
+  spec: describeSchedule(name),
 });
 
 /** Inserts options as values, not as text, so that a name cannot add YAML of its own. */

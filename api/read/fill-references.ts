@@ -1,18 +1,30 @@
-/** Fills in `${VARIABLE}` and `${file:PATH}`, which keep the secrets of a manifest out of Git. */
+/** Fills in `${VARIABLE}`, `${file:PATH}` and `${stored:ID}`, which keep the secrets of a manifest out of Git. */
 import { isMap as isYamlMap, isNode, LineCounter } from 'yaml';
 import { REFERENCES_ANNOTATION } from '../annotations.ts';
 import { isKind } from '../kinds.ts';
 import { isSecretName } from '../validation/hidden.ts';
 import { notUsed } from '../validation/warning.ts';
 import type { Wrong } from '../validation/wrong.ts';
-import { isMap, problemAt, textAt, valueAt, type ManifestDocument, type Path } from './manifest-document.ts';
+import { isMap, problemAt, textAt, valueAt, valueIn, type ManifestDocument, type Path } from './manifest-document.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
 import type { ReadDocuments } from './yaml-documents.ts';
 import { composeDocuments } from './yaml-stream.ts';
 
 const ANNOTATION_PATH: Path = ['metadata', 'annotations', REFERENCES_ANNOTATION];
 
-export type Reference = { readonly variable: string; readonly fallback?: string } | { readonly file: string };
+export type Reference =
+  | { readonly variable: string; readonly fallback?: string }
+  | { readonly file: string }
+  /** A secret of a cluster in the store, or one field of its JSON. */
+  | { readonly stored: string; readonly field?: string };
+
+const STORED = /\$\{stored:([a-z0-9.-]+\/[\w-]+)(?:#(\w+))?\}/g;
+
+export const writeStoredReference = (id: string, field?: string): string => `\${stored:${id}${field === undefined ? '' : `#${field}`}}`;
+export const listStoredIds = (text: string): readonly string[] => [...text.matchAll(STORED)].map(([, id = '']) => id);
+
+export const fieldOfSecret = (text: string, field: string | undefined): string =>
+  field === undefined ? text : String(valueIn(JSON.parse(text), [field]));
 
 /** Returns the value of a reference in a document, or why there is none. */
 export type ReadReference = (reference: Reference, document: ManifestDocument, path: Path) => string | Wrong;
@@ -133,15 +145,20 @@ const fillDocument = (document: ManifestDocument, read: ReadReference, found: Ma
     found.push({ ...problemAt(document, path, wrong), expected: wrong.expected });
   };
   if (mode !== undefined && mode !== 'true' && mode !== 'false') reportAt(ANNOTATION_PATH, UNKNOWN_MODE);
-  const value = mapTexts(document.value, [], (text, path) =>
-    mode === 'false'
-      ? text
-      : fillText(text, path.join('.'), {
-          read: (reference) => read(reference, document, path),
-          report: (wrong) => reportAt(path, wrong),
-          isAnnotated: mode === 'true',
-        }),
-  );
+  const value = mapTexts(document.value, [], (text, path) => {
+    const [field, [[whole, stored, part] = []]] = [path.join('.'), [...text.matchAll(STORED)]];
+    if (whole === text && stored !== undefined && (FILLED.test(field) || COMMAND.test(field))) {
+      const secret = read({ stored, ...(part !== undefined && { field: part }) }, document, path);
+      if (typeof secret !== 'string') reportAt(path, secret);
+      return typeof secret === 'string' ? secret : '';
+    }
+    if (mode === 'false') return text;
+    return fillText(text, field, {
+      read: (reference) => read(reference, document, path),
+      report: (wrong) => reportAt(path, wrong),
+      isAnnotated: mode === 'true',
+    });
+  });
   return { ...document, value: isMap(value) ? value : {}, written: document.value };
 };
 

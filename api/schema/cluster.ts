@@ -55,8 +55,6 @@ const clusterFields = {
     pods: networkRange(
       "One IPv4 network. Each Node gets a /24 of it, unless the controller manager's node-cidr-mask-size sets another size, and one must remain free.",
       DEFAULT_NETWORK.podCIDR,
-      // Hosts are often in the default network.
-      '10.244.0.0/16',
     ).optional(),
     serviceDomain: text(checkServiceDomain)
       .optional()

@@ -7,7 +7,7 @@ import { textAt, type ManifestDocument, problemsAt } from '../read/manifest-docu
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { deriveDocument, trace, type Traced } from '../read/traced.ts';
 import { findOtherProvider } from '../read/unsupported-kinds.ts';
-import type { ReadDocuments } from '../read/yaml-documents.ts';
+import { readDocuments, type ReadDocuments } from '../read/yaml-documents.ts';
 import { clusterClassSchema, topologySchema } from '../schema/cluster-class.ts';
 import { isUnset } from '../schema/fields.ts';
 import { toProblems } from '../schema/issues.ts';
@@ -20,6 +20,7 @@ import { applyPatches, checkPatches, type TemplateSlot, type TemplateUse } from 
 import { checkHealthCheck, checkHolds, fieldOf } from './settings.ts';
 import { readAllVariables } from './variables.ts';
 import { instantiate, writeCluster, writeControlPlane, writeDeployment, writePool } from './write-objects.ts';
+import { BUILT_IN_CLASSES, BUILT_IN_SOURCE, printClass } from './built-in-classes.ts';
 
 /** Matches the kinds that only a class can use. */
 const OF_CLASS = /^(ClusterClass|KubeadmControlPlaneTemplate|(Docker|Dev|SSH|OpenStack)(Cluster|MachinePool)Template)$/;
@@ -39,7 +40,7 @@ export const expandTopologies = async (read: ReadDocuments, render: RenderTempla
       ofClasses.delete(findTarget(all, spec, reference));
     }
   }
-  const expanded = cluster && (await expand(cluster, all, render));
+  const expanded = cluster && (await expand(cluster, [...all, ...readBuiltInClass(cluster, classes)], render));
   const others = all.filter((each) => each !== cluster && each !== expanded?.clusterClass && !ofClasses.has(each));
   const unused = others.filter(({ place }) => OF_CLASS.test(kindOf(place.document)));
   const advice = 'refer to it, or remove the document';
@@ -59,6 +60,16 @@ export const expandTopologies = async (read: ReadDocuments, render: RenderTempla
     ],
   };
 };
+
+/** Returns the documents of the built-in class that a Cluster names, unless the manifest has a class of that name. */
+const readBuiltInClass = (cluster: Traced, classes: readonly Traced[]): readonly Traced[] => {
+  const { text: name } = fieldOf(cluster.at('spec', 'topology'), 'classRef.name');
+  if (classes.some((each) => each.at('metadata', 'name').text === name) || !BUILT_IN_CLASSES.includes(name)) return [];
+  const read = () => readDocuments(printClass(name) ?? '', `${BUILT_IN_SOURCE} ${name}`).documents.map((document) => trace(document));
+  return builtIn.getOrInsertComputed(name, read);
+};
+
+const builtIn = new Map<string, readonly Traced[]>();
 
 /** Where a class and a topology list their workers, and which templates each member has. */
 const ROLES = {
@@ -105,7 +116,7 @@ const notFound = (kind: string, name: Traced): ManifestProblem =>
   name.problem({
     reason: 'Not found',
     message: `there is no ${kind} of this name in the manifest`,
-    expected: 'add it, or give its file with another -f',
+    expected: `add it, or give its file with another -f${kind === 'ClusterClass' ? `. Built in: ${BUILT_IN_CLASSES.join(', ')}` : ''}`,
   });
 
 const checkShape = (node: Traced, schemaOf: typeof topologySchema | typeof clusterClassSchema): readonly ManifestProblem[] => {

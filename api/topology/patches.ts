@@ -117,6 +117,11 @@ type Step = {
 /** Largest number of operations for all uses together. Real classes have some hundreds. */
 const MOST_STEPS = 10_000;
 
+/** Matches the usual condition of a patch, which needs no helm. So the built-in classes need none. */
+const TESTS_VARIABLE = /^\{\{ if \.([A-Za-z]\w*) \}\}true\{\{ end \}\}$/;
+
+const isEmptyInGo = (value: unknown): boolean => !value || (typeof value === 'object' && Object.keys(value).length === 0);
+
 /** Returns undefined if there are too many steps, or if their variables are too large. */
 const planSteps = (patches: readonly Traced[], uses: readonly TemplateUse[]) => {
   const [steps, jobs]: [Step[], TemplateJob[]] = [[], []];
@@ -129,7 +134,9 @@ const planSteps = (patches: readonly Traced[], uses: readonly TemplateUse[]) => 
     for (const patch of patches) {
       const definitions = patch.at('definitions').items.filter((definition) => selects(definition.at('selector'), use));
       if (definitions.length === 0) continue;
-      const enabled = addJob(patch.at('enabledIf'));
+      const [, tested] = TESTS_VARIABLE.exec(patch.at('enabledIf').text) ?? [];
+      if (tested !== undefined && isEmptyInGo(use.variables.at(tested).value)) continue;
+      const enabled = tested === undefined ? addJob(patch.at('enabledIf')) : undefined;
       for (const operation of definitions.flatMap((definition) => definition.at('jsonPatches').items)) {
         const value = addJob(templateOf(operation), defined({ onlyIf: enabled }));
         steps.push({ use, patch, operation, ...defined({ enabled, value }) });

@@ -1,10 +1,11 @@
 /** Writes the objects that Cluster API's topology controller would make of a class's patched templates. */
 import { apiVersionOf, type Kind } from '../kinds.ts';
-import { CLUSTER_LABEL } from '../machine-labels.ts';
+import { CLUSTER_LABEL, DEPLOYMENT_LABEL } from '../machine-labels.ts';
 import type { Traced } from '../read/traced.ts';
 import { belongsOnMachines } from '../validation/metadata-warnings.ts';
 import { withFields } from './json-patch.ts';
 import { fieldOf, healthCheckOf, isOld, mergeMetadata, settingOf, strategyOf, TIMEOUTS, type Member } from './settings.ts';
+import { BUILT_IN_SOURCE } from './built-in-classes.ts';
 
 /** A member with the name of its object, and its two patched templates. For a control plane, `bootstrap` is its own template. */
 export type Owner = Member & { readonly name: Traced; readonly bootstrap: Traced; readonly machine: Traced };
@@ -17,12 +18,16 @@ export const topologyLabels = (cluster: Traced) => ({
 
 const NAME_LABELS = { machineDeployment: 'topology.cluster.x-k8s.io/deployment-name', machinePool: 'topology.cluster.x-k8s.io/pool-name' };
 
+/** A built-in class adds no labels, so that a manifest describes the same cluster with and without it. */
+const isBuiltIn = ({ ofClass }: Member): boolean => ofClass.place.document.source?.startsWith(BUILT_IN_SOURCE) === true;
+
 /** Returns the labels and annotations that the topology and the class give to a member. */
-export const metadataOf = (cluster: Traced, { role, own, ofClass }: Member) => {
+export const metadataOf = (cluster: Traced, member: Member) => {
+  const { role, own, ofClass } = member;
   const all = [ofClass, own].map((node) => fieldOf(node, 'metadata'));
   const ofTopology = role === 'controlPlane' ? {} : { [NAME_LABELS[role]]: own.at('name') };
   return {
-    labels: { ...mergeMetadata('labels', all), ...topologyLabels(cluster), ...ofTopology },
+    labels: { ...mergeMetadata('labels', all), ...(!isBuiltIn(member) && { ...topologyLabels(cluster), ...ofTopology }) },
     annotations: mergeMetadata('annotations', all),
   };
 };
@@ -143,7 +148,7 @@ const writeWorkers = (cluster: Traced, owner: Owner, kind: string, [bootstrap, m
 
 export const writeDeployment = (cluster: Traced, owner: Owner): readonly Traced[] => {
   const templates = [copy(cluster, owner.bootstrap, owner.name), copy(cluster, owner.machine, owner.name)] as const;
-  const matchLabels = { [NAME_LABELS.machineDeployment]: owner.own.at('name') };
+  const matchLabels = isBuiltIn(owner) ? { [DEPLOYMENT_LABEL]: owner.name } : { [NAME_LABELS.machineDeployment]: owner.own.at('name') };
   const deployment = withFields(writeWorkers(cluster, owner, 'MachineDeployment', templates), {
     'spec.selector': owner.own.with({ matchLabels }),
     'spec.template.spec.failureDomain': settingOf(owner, 'failureDomain'),

@@ -32,7 +32,7 @@ export const findIdleLabels = (resources: readonly Resource[]): readonly Manifes
     return Object.entries(textsAt(document, path))
       .filter(([key, value]) => !isUsed(key) && !holdsSecret(key, value))
       .map(([key]) => {
-        const expected = `name it node.cluster.x-k8s.io/${key.split('/').at(-1)}, which reaches the Node, or put it into the kubelet's node-labels`;
+        const expected = `name it ${key.split('/').at(-1)}, outside of that domain, or put it into the kubelet's node-labels`;
         return problemAt(document, [...path, key], notUsed('the Node does not get this label, and no selector uses it', expected));
       });
   });

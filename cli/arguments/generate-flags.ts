@@ -15,6 +15,7 @@ export type GenerateFlags = {
   readonly controlPlaneMachineCount?: number;
   readonly workerMachineCount: number;
   readonly targetNamespace?: string;
+  readonly long?: true;
   readonly apiVersion?: 'v1beta1' | 'v1beta2';
   readonly infrastructure?: 'docker' | 'ssh' | CloudName;
   readonly parameter?: readonly string[];
@@ -87,7 +88,9 @@ export async function generateFrom(name: string, { targetNamespace: namespace, .
   // The manifest generator is imported lazily, because loading YAML and the schemas would delay messages about wrong flags.
   const { generateManifest, InvalidGenerateOptionsError } = await import('../../api/generate/manifest.ts');
   try {
-    return generateManifest({ ...flags, name, ...defined({ namespace }) });
+    const isLong = flags.long === true || flags.apiVersion === 'v1beta1';
+    const generate = isLong ? generateManifest : (await import('../../api/generate/short-manifest.ts')).generateShortManifest;
+    return generate({ ...flags, name, ...defined({ namespace }) });
   } catch (error) {
     if (error instanceof InvalidGenerateOptionsError) throw wrongFlags(error.problems, flags);
     throw error;

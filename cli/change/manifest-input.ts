@@ -1,19 +1,17 @@
 import { createReadStream, existsSync, globSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { defined } from '../../api/defined.ts';
 import type { DesiredFleet } from '../../api/fleet.ts';
 import type { RenderTemplates } from '../../api/go-template.ts';
 import { LIMITS } from '../../api/limits.ts';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
-import type { ReadReference } from '../../api/read/fill-references.ts';
 import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
 import type { MissingInput } from '../../api/read/missing-input.ts';
 import { type ClusterManifest, parseFiles } from '../../api/read/parse-files.ts';
 import { problemOfText } from '../../api/read/text-problem.ts';
 import type { ManifestText } from '../../api/read/yaml-documents.ts';
 import type { Wrong } from '../../api/validation/wrong.ts';
-import { referenceReader } from '../../client/change/read-references.ts';
 import { InvalidManifestError, messageOf, UsageError } from '../../client/errors.ts';
 import { sendRequest } from '../../config/http.mjs';
 import type { FileFlags } from '../flags.ts';
@@ -22,6 +20,7 @@ import { renderProblems } from '../render/problems.ts';
 import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory, writeWarning } from '../terminal.ts';
 import { findSkippedFiles, manifestName } from './skipped-files.ts';
+import { fetchStored, isUrl, mayLackSecrets, referencesOf, withStandIns, type SecretsNeeded } from './manifest-references.ts';
 
 /** Where to read manifests from: files, folders, URLs, or "-" for standard input. `what` names the input in error messages. */
 export type ManifestPaths = {
@@ -33,7 +32,6 @@ export type ManifestPaths = {
 
 /** Matches paths through hidden files and folders, such as .sops.yaml, .github and the files of editors. */
 const hiddenPath = /(^|\/)\./;
-const isUrl = (path: string): boolean => /^https?:\/\//.test(path) && URL.canParse(path);
 
 const DOWNLOAD_TIMEOUT_MS = 60_000;
 
@@ -135,11 +133,10 @@ export type ReadManifests = {
 };
 
 /** Reads and parses the manifests of `plan` and `apply`, and warns of the files that it skips. `source` names the files in messages. */
-export async function readClusters({
-  filename: paths,
-  recursive,
-  cluster,
-}: FileFlags): Promise<ReadManifests & { readonly source: string }> {
+export async function readClusters(
+  { filename: paths, recursive, cluster }: FileFlags,
+  needed: SecretsNeeded = 'all',
+): Promise<ReadManifests & { readonly source: string }> {
   const files = await readManifests({ paths, recursive: recursive === true });
   const skipped = await findSkippedFiles(
     paths.flatMap(expandPath),
@@ -150,7 +147,7 @@ export async function readClusters({
     const others = same.length === 1 ? '' : ` (like ${counted(same.length - 1, 'other file')})`;
     writeWarning(printable(`${same[0]?.source} ${same[0]?.why}${others}; ${same[0]?.remedy}`));
   }
-  return { ...(await parseOrExplain(files, cluster, skipped)), source: nameFiles(files) };
+  return { ...(await parseOrExplain(files, cluster, skipped, needed)), source: nameFiles(files) };
 }
 
 /** @throws InvalidManifestError if an apply would remove something that may only be missing from the input */
@@ -164,28 +161,6 @@ export async function checkMissingInput(read: ReadManifests): Promise<void> {
 /** Renders the templates of ClusterClasses. Loads the code for helm only if there are some. */
 export const renderTemplates: RenderTemplates = async (jobs) => (await import('./render-templates.ts')).renderWithHelm(jobs);
 
-const fromUrl: Wrong = {
-  reason: 'Forbidden',
-  message: 'a manifest from a URL may not read your variables and files',
-  expected: 'download it, check what it refers to, and name the file',
-};
-
-/** Returns the reader for the references in these files. It prints the name of each variable and file that it reads. */
-export function referencesOf(files: readonly Named[]): ReadReference {
-  const read = referenceReader({
-    variables: process.env,
-    advise: (variable) => `export ${variable}=…`,
-    // A pipe, such as that of <(sops -d prod.yaml), has no folder of its own.
-    folderOf: (source) => (/^\/(dev\/(fd|stdin)|proc)\b/.test(source) ? '.' : dirname(source)),
-    tell: writeStory,
-  });
-  return (reference, document, path) => {
-    // The patches of a ClusterClass can put text from any of the files into an object.
-    const sources = document.originOf === undefined ? [document] : files;
-    return sources.some(({ source = '' }) => isUrl(source)) ? fromUrl : read(reference, document, path);
-  };
-}
-
 /**
  * Parses manifests and prints warnings to stderr. With `only`, returns the manifest of that cluster as if it were alone.
  * @throws InvalidManifestError after printing all problems; UsageError if there is no cluster of that name
@@ -194,8 +169,12 @@ export async function parseOrExplain(
   files: readonly ManifestText[],
   only?: string,
   skipped: readonly MissingInput[] = [],
+  needed: SecretsNeeded = 'all',
 ): Promise<ReadManifests> {
-  const result = await parseFiles(files, renderTemplates, { skipped, readReference: referencesOf(files) });
+  const readReference = referencesOf(files, await fetchStored(files, needed));
+  const strict = await parseFiles(files, renderTemplates, { skipped, readReference });
+  const mayLack = !strict.ok && files.some(({ text }) => text.includes('${')) && (await mayLackSecrets(needed));
+  const result = mayLack ? await parseFiles(files, renderTemplates, { skipped, readReference: withStandIns(readReference) }) : strict;
   if (!result.ok) throw explainProblems(files, result.problems);
   tellWarnings(result.warnings);
   const [first, ...more] = result.manifests.filter(({ cluster }) => only === undefined || cluster.name === only);

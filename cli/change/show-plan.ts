@@ -13,6 +13,8 @@ import type { ParsedManifest } from '../../api/read/parse-manifest.ts';
 import { askInventory } from '../../client/hosts/ask-inventory.ts';
 import { hashWithPools } from '../../client/hosts/hash-with-pools.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
+import type { FileFlags } from '../flags.ts';
+import { askLeftClusters, showLeftClusters } from '../fleet/left-clusters.ts';
 
 export type PlanFlags = {
   readonly force?: true;
@@ -20,9 +22,10 @@ export type PlanFlags = {
 };
 
 /** Prints what an apply would do. The exit code says whether there are changes. */
-export async function showPlan(manifest: ParsedManifest, { force, output }: PlanFlags): Promise<void> {
+export async function showPlan(manifest: ParsedManifest, flags: PlanFlags & FileFlags): Promise<void> {
+  const { force, output } = flags;
   const { cluster: desired } = manifest;
-  const [plan, inventory, hash] = await withTemporal(async (session) => {
+  const [plan, inventory, hash, left] = await withTemporal(async (session) => {
     const request = { desired: await sealSecrets(session, desired), ...defined({ force }) };
     const preview = await previewWithHosts(session, [manifest]);
     const planned = await requestPlan(
@@ -30,13 +33,22 @@ export async function showPlan(manifest: ParsedManifest, { force, output }: Plan
       { cluster: desired.name, command: 'apply', request, ...describeComing([manifest]) },
       { output },
     );
-    return [planned, preview, await hashOfApply(session, manifest, planned, preview)] as const;
+    return [
+      planned,
+      preview,
+      await hashOfApply(session, manifest, planned, preview),
+      await askLeftClusters(session, flags, { names: [desired.name] }),
+    ] as const;
   });
   if (output === 'json' || output === 'yaml') {
     const order = plan.order && { ...plan.order, hash };
-    await writeValue({ kind: 'ClusterPlan', ...plan, ...defined({ order, hash }), ...inventoryFields(inventory) }, output);
+    await writeValue(
+      { kind: 'ClusterPlan', ...plan, ...defined({ order, hash }), ...inventoryFields(inventory), ...withoutEmpty(left) },
+      output,
+    );
   } else writeData(renderPlan(plan, colorsFor(process.stdout), { output, hash, changesInventory: inventory.changes.length > 0 }));
   showInventory(inventory, output);
+  showLeftClusters(left, output);
   if (hasChanges(plan) || hasDrifted(plan)) process.exitCode = exitCodeOf('differs');
 }
 

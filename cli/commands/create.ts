@@ -14,7 +14,9 @@ export function register(command: Command): void {
     )
     .option('-y, --yes', 'do not ask for confirmation')
     .action(async (name: string, flags: GenerateFlags & ApplyFlags) => {
-      const [{ cluster: desired }] = (await parseOrExplain([{ text: await generateFrom(name, flags), source: 'generated' }])).manifests;
+      const [{ cluster: desired }] = (
+        await parseOrExplain([{ text: await generateFrom(name, { ...flags, long: true }), source: 'generated' }])
+      ).manifests;
       tellNextCommands(desired, await createCluster(desired, flags), flags);
     });
 }

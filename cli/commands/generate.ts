@@ -4,16 +4,28 @@ import { addGenerateFlags, generateFrom, readClusterFlags, type ClusterFlags, ty
 import type { TenantFlags } from '../arguments/tenant-flags.ts';
 import { collectArgument } from '../flags.ts';
 import { writeStory, writeDocument } from '../terminal.ts';
+import { BUILT_IN_CLASSES, printClass } from '../../api/topology/built-in-classes.ts';
 
 export function register(command: Command): void {
   command.description("Prints manifests of Cluster API's kinds.");
   addGenerateFlags(command.command('cluster').argument('<name>', "the cluster's name"))
-    .addOption(new Option('--api-version <version>', "version of Cluster API's kinds").choices(['v1beta1', 'v1beta2']).default('v1beta2'))
+    .option('--long', 'print each object, as clusterctl generate cluster does; it describes the same cluster')
+    .addOption(
+      new Option('--api-version <version>', "version of Cluster API's kinds; v1beta1 is always long")
+        .choices(['v1beta1', 'v1beta2'])
+        .default('v1beta2'),
+    )
     .summary('print the manifest of a cluster')
-    .description('Prints the manifest of a cluster, as clusterctl generate cluster does.')
+    .description('Prints the manifest of a cluster. It names a built-in ClusterClass, and so fits on one screen.')
     .action(async (name: string, flags: GenerateFlags) => {
       writeDocument(await generateFrom(name, flags));
     });
+  command
+    .command('class')
+    .addArgument(new Argument('<name>', "the class's name").choices(BUILT_IN_CLASSES))
+    .summary('print a built-in ClusterClass with its variables')
+    .description('Prints a built-in ClusterClass with its templates. To change it, give the copy another name.')
+    .action((name: string) => writeDocument(printClass(name) ?? ''));
   command
     .command('addon')
     .addArgument(new Argument('<name>', "the add-on's recipe").choices(listRecipes()))

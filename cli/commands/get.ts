@@ -1,22 +1,24 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { type LabelSelector, readSelector } from '../../api/label-selector.ts';
 import { UsageError } from '../../client/errors.ts';
-import { parseResources } from '../arguments/resources.ts';
-import { collectArgument, durationArgument, refuseFlags } from '../flags.ts';
+import { parseOneResource, parseResources } from '../arguments/resources.ts';
+import { collectArgument, countArgument, durationArgument, refuseFlags } from '../flags.ts';
 import type { KubeconfigFlags } from '../kubeconfig/get-kubeconfig.ts';
 import { outputFormats, outputOption, type OutputFormat } from '../output.ts';
+import type { ManifestFlags } from '../get/get-manifest.ts';
 
-type GetFlags = KubeconfigFlags & {
-  readonly output: OutputFormat;
-  readonly cluster?: string;
-  readonly selector?: LabelSelector;
-  readonly watch?: true;
-  readonly blocked?: true;
-  readonly timeout?: number;
-  readonly reason?: string;
-  /** False with --no-headers; commander stores the flag under this name. */
-  readonly headers: boolean;
-};
+type GetFlags = KubeconfigFlags &
+  ManifestFlags & {
+    readonly output: OutputFormat;
+    readonly cluster?: string;
+    readonly selector?: LabelSelector;
+    readonly watch?: true;
+    readonly blocked?: true;
+    readonly timeout?: number;
+    readonly reason?: string;
+    /** False with --no-headers; commander stores the flag under this name. */
+    readonly headers: boolean;
+  };
 
 /**
  * Loads the command's implementation only when the command runs, because loading Temporal's client would delay messages about wrong flags.
@@ -29,7 +31,10 @@ export function register(command: Command): void {
         'Accepts singular and plural, short names (cl, md, kcp, ma, op) and KIND/NAME. `get hosts` is `host list`, and `get backups` is\n' +
         '`backup list`.',
     )
-    .argument('<kind>', 'clusters, machinedeployments, machines, operations, remediations, breakfix, software, kubeconfig or manifest; or KIND/NAME')
+    .argument(
+      '<kind>',
+      'clusters, machinedeployments, machines, operations, remediations, breakfix, software, kubeconfig or manifest; or KIND/NAME',
+    )
     .argument('[names...]', 'list only the objects with these names')
     .addOption(outputOption(outputFormats))
     .option('--no-headers', 'tables: leave out the header line')
@@ -54,11 +59,31 @@ export function register(command: Command): void {
     )
     .option('--oidc', "kubeconfig: without a secret; it logs in at the ClusterLogin's provider with kubectl oidc-login")
     .option('--reason <text>', 'kubeconfig: what it is for; `slipway access list` shows it')
+    .option('--revision <number>', 'manifest: as it was at this revision of `rollout history`', countArgument(1))
+    .option('--show-secrets', 'manifest: with its commands, files and secrets, instead of references to the store')
     .action(async (first: string, rest: readonly string[], flags: GetFlags) => {
       const { kind, names } = parseResources(
         [first, ...rest],
-        ['cluster', 'machinedeployment', 'kubeadmcontrolplane', 'machine', 'operation', 'remediation', 'breakfix', 'software', 'kubeconfig'],
+        [
+          'cluster',
+          'machinedeployment',
+          'kubeadmcontrolplane',
+          'machine',
+          'operation',
+          'remediation',
+          'breakfix',
+          'software',
+          'kubeconfig',
+          'manifest',
+        ],
       );
+      if (kind === 'manifest') {
+        refuseFlags(flags, [...listFlags, ...kubeconfigFlags], 'does not apply to manifest');
+        if (flags.output !== 'table' && flags.output !== 'yaml') throw new UsageError({ what: 'a manifest is always YAML' });
+        const { name } = parseOneResource([first, ...rest], ['manifest']);
+        return (await import('../get/get-manifest.ts')).getManifest(name, flags);
+      }
+      refuseFlags(flags, ['revision', 'showSecrets'], 'applies only to manifest');
       if (kind === 'kubeconfig') refuseFlags(flags, listFlags, 'does not apply to kubeconfig');
       else refuseFlags(flags, kubeconfigFlags, 'applies only to kubeconfig');
       // `get kubeconfig` refuses formats such as JSON before it issues a certificate, because the kubeconfig is always YAML.

@@ -40,7 +40,8 @@ export function register(command: Command): void {
     .option('--timeline [file]', 'write an HTML timeline of the operations ("-": to standard output; default: NAME-timeline.html)')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))
     .action(async (args: readonly string[], flags: HistoryFlags) => {
-      const since = flags.since === undefined ? 0 : await (await import('../backup/moment-argument.ts')).requireBound('--since', flags.since);
+      const since =
+        flags.since === undefined ? 0 : await (await import('../backup/moment-argument.ts')).requireBound('--since', flags.since);
       if (args.length === 0) {
         refuseFlags(flags, ['uid', 'operation', 'timeline'], "needs a cluster's name");
         return (await import('../history/all-histories.ts')).showAllHistories({ since, limit: flags.limit }, flags.output);

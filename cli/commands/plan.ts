@@ -22,7 +22,7 @@ export function register(command: Command): void {
     .option('--expand', 'only print the manifest with its ClusterClass expanded into plain objects; Secrets stay as written')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))
     .action(async (flags: PlanFlags & FileFlags & { readonly expand?: true; readonly rehearse?: true }) => {
-      const read = await readClusters(flags);
+      const read = await readClusters(flags, flags.expand ? 'all' : 'unless reader');
       const { manifests, fleet } = read;
       if (flags.expand) {
         const documents = manifests.flatMap((manifest) => manifest.documents);

@@ -4,7 +4,17 @@ import { kindNamed } from '../arguments/resources.ts';
 
 export type Candidate = { readonly value: string; readonly description?: string };
 
-export type NameKind = 'cluster' | 'machine' | 'operation' | 'owner' | 'target' | 'host' | 'backup' | 'fleet' | 'machinedeployment' | 'kubeadmcontrolplane';
+export type NameKind =
+  | 'cluster'
+  | 'machine'
+  | 'operation'
+  | 'owner'
+  | 'target'
+  | 'host'
+  | 'backup'
+  | 'fleet'
+  | 'machinedeployment'
+  | 'kubeadmcontrolplane';
 
 /** The candidates that shell completion offers for the word at the cursor. */
 export type Completion = {
@@ -136,7 +146,8 @@ function completeArgument(argument: Argument, { operands, cluster }: Place, curr
   const name = argument.name();
   switch (name) {
     case 'kind': {
-      if (prefix === '') return oneOf(['clusters', 'machinedeployments', 'machines', 'operations', 'hosts', 'backups', 'kubeconfig', 'manifest']);
+      if (prefix === '')
+        return oneOf(['clusters', 'machinedeployments', 'machines', 'operations', 'hosts', 'backups', 'kubeconfig', 'manifest']);
       const kind = kindOf(prefix.slice(0, -1));
       return kind === undefined ? nothing : namesOf(kind, prefix, cluster);
     }

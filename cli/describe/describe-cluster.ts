@@ -67,11 +67,11 @@ export async function describeCluster(asked: {
   const addons = addonConditions(progress.state, observation);
   if (output === 'json' || output === 'yaml') {
     const view = viewDescription(progress.state, conditions, {
-        backups,
-        addons,
-        places: clouds.places,
-        waits: allWaits(progress),
-        ...defined({ window: windowStatus(progress.state, progress.at) }),
+      backups,
+      addons,
+      places: clouds.places,
+      waits: allWaits(progress),
+      ...defined({ window: windowStatus(progress.state, progress.at) }),
     });
     return writeValue({ ...view, crashes }, output);
   }

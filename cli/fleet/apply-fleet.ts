@@ -23,7 +23,15 @@ import { renderInventoryChanges } from '../render/plan.ts';
 import { colorsFor, writeStory, writeSuccess, writeProblem, writeWarning } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { followFleet } from './follow-fleet.ts';
-import { inParts, listReplanned, planFleet, requestTimeoutMs, type FleetManifests, type FleetPlan } from './plan-fleet.ts';
+import {
+  inParts,
+  listReplanned,
+  planFleet,
+  requestTimeoutMs,
+  requireNoRefusal,
+  type FleetManifests,
+  type FleetPlan,
+} from './plan-fleet.ts';
 import { DEFAULT_FLEET, type DesiredFleet } from '../../api/fleet.ts';
 import type { FleetView } from '../../domain/fleet/view-fleet.ts';
 import type { FleetOptions } from '../../domain/fleet/fleet-state.ts';
@@ -75,6 +83,7 @@ async function agreeOnPlan(
   await startSimulatorFor(session, ...manifests.map(({ cluster }) => cluster));
   const plan = await planFleet(session, read, flags);
   const { members } = plan;
+  requireNoRefusal(members);
   const inventory = await planInventory(session, manifests, source, terminalDialog(), listReplanned(members));
   const hash = await hashWithPools(session, manifests, { ...plan, ...inventory });
   if (flags.plan !== undefined && hash !== flags.plan) throw otherPlan(where, { wanted: flags.plan, now: hash });
@@ -120,7 +129,7 @@ function concludeUnchanged({ name }: DesiredFleet, { members }: FleetPlan, { det
   if (detach !== true) process.exitCode = exitCodeOf('differs');
 }
 
-/** Has the worker store the secrets and charts of the manifests that are to be sent. */
+/** Has the worker store the manifests that are to be sent, with their secrets and charts. */
 async function admit(
   session: TemporalSession,
   fleet: string,
@@ -139,9 +148,9 @@ async function admit(
         unchanged: 'no cluster was changed',
       }),
   );
-  const admitted = new Map(answers.map((answer) => [answer.desired.name, answer]));
+  const admitted = new Map(answers.map((answer) => [answer.name, answer]));
   return members.flatMap(({ plan, result, hash, identity, seenSpecification }): readonly AppliedMember[] => {
-    const { desired, placement } = admitted.get(plan.cluster) ?? {};
+    const { stored: desired, placement } = admitted.get(plan.cluster) ?? {};
     const hashes = { manifest: hash, ...(result !== 'differs' && { specification: seenSpecification }) };
     if (desired === undefined || placement === undefined) return identity === undefined ? [] : [{ identity, ...hashes }];
     const change = {

@@ -20,6 +20,9 @@ import { withTemporal } from '../with-temporal.ts';
 import { heedOtherFleets } from './other-fleets.ts';
 import { hashWithPools } from '../../client/hosts/hash-with-pools.ts';
 import { describeComing } from '../../client/hosts/plan-inventory.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import type { FileFlags } from '../flags.ts';
+import { askLeftClusters, showLeftClusters } from './left-clusters.ts';
 
 export type FleetManifests = { readonly fleet: DesiredFleet; readonly manifests: readonly ParsedManifest[] };
 
@@ -37,8 +40,7 @@ const clustersAtOnce = 25;
 export const requestTimeoutMs = 10 * 60_000;
 
 /**
- * Asks the worker what the apply of each cluster would do.
- * @throws CliError with the reasons of all clusters that would refuse it
+ * Asks the worker what the apply of each cluster would do. With a refusal among the plans, there is no hash.
  */
 export async function planFleet(
   session: TemporalSession,
@@ -69,14 +71,17 @@ export async function planFleet(
     const text = `${same[0]?.cluster}${same.length === 1 ? '' : ` and ${same.length - 1} more`}: ${warning}`;
     writeStory(renderPlanNotes([{ lead: '! ', text, style: 'yellow' }], colorsFor(process.stderr), flags));
   }
-  const refused = plans.filter(({ action }) => action === 'refuse');
-  if (refused[0] === undefined) {
-    const changed = plans.filter(({ action }) => action === 'change').map(({ cluster }) => cluster);
-    await heedOtherFleets(session, changed, { fleet: fleet.name, force });
-    return { members, sealed, hash: hashOfPlans(fleet, members) };
-  }
+  if (plans.some(({ action }) => action === 'refuse')) return { members, sealed, hash: undefined };
+  const changed = plans.filter(({ action }) => action === 'change').map(({ cluster }) => cluster);
+  await heedOtherFleets(session, changed, { fleet: fleet.name, force });
+  return { members, sealed, hash: hashOfPlans(fleet, members) };
+}
+
+/** @throws CliError with the reasons of all clusters that would refuse the apply */
+export function requireNoRefusal(members: readonly MemberPlan[]): void {
+  const refused = members.map(({ plan }) => plan).filter(({ action }) => action === 'refuse');
   const reasons = refused.flatMap(({ cluster, reasons: own }) => own.map((reason) => `cluster ${cluster}: ${reason}`));
-  throw explainRefusedPlan({ ...refused[0], reasons });
+  if (refused[0] !== undefined) throw explainRefusedPlan({ ...refused[0], reasons });
 }
 
 /** Returns the clusters that have got a plan of their own. One that matches its manifest gets none. */
@@ -104,21 +109,33 @@ export async function inParts<Answer>(
 }
 
 /** Prints what the apply of a fleet would do. The exit code says whether there are changes. */
-export async function showFleetPlan(read: FleetManifests, flags: PlanFlags): Promise<void> {
+export async function showFleetPlan(read: FleetManifests, flags: PlanFlags & FileFlags): Promise<void> {
   const {
+    left,
     members,
     hash = null,
     inventory,
   } = await withTemporal(async (session) => {
     const plan = await planFleet(session, read, flags);
     const preview = await previewWithHosts(session, read.manifests, listReplanned(plan.members));
-    return { ...plan, inventory: preview, hash: await hashWithPools(session, read.manifests, { ...plan, ...preview }) };
+    const names = read.manifests.map(({ cluster }) => cluster.name);
+    return {
+      ...plan,
+      left: await askLeftClusters(session, flags, { names, fleet: read.fleet.name }),
+      inventory: preview,
+      hash: await hashWithPools(session, read.manifests, { ...plan, ...preview }),
+    };
   });
   const { output } = flags;
   const plans = members.map(({ plan }) => plan);
   if (output === 'json' || output === 'yaml') {
-    await writeValue({ kind: 'FleetPlan', ...read.fleet, hash, clusters: plans, ...inventoryFields(inventory) }, output);
+    await writeValue(
+      { kind: 'FleetPlan', ...read.fleet, hash, clusters: plans, ...inventoryFields(inventory), ...withoutEmpty(left) },
+      output,
+    );
   } else writeData(renderFleetPlan({ ...read.fleet, plans, hash }, colorsFor(process.stdout), { output }));
   showInventory(inventory, output);
+  showLeftClusters(left, output);
+  requireNoRefusal(members);
   if (hash !== null) process.exitCode = exitCodeOf('differs');
 }

@@ -51,7 +51,7 @@ export function nothingFound({ kind, cluster }: Pick<ViewQuestion, 'kind' | 'clu
 /** Returns a header and one line for each object. All objects must be of one kind. */
 export function listingLines(views: readonly View[], options: ListingOptions): readonly string[] {
   const clusters = views.filter((view) => view.kind === 'Cluster');
-  const owners = views.filter((view) => view.kind === 'MachineDeployment' || view.kind === 'KubeadmControlPlane');
+  const owners = views.filter((view) => 'replicas' in view);
   const machines = views.filter((view) => view.kind === 'Machine');
   const operations = views.filter((view) => view.kind === 'Operation');
   const remediations = views.filter((view) => view.kind === 'Remediation');

@@ -11,7 +11,8 @@ import { type HostWithKey, describeWanted, unlockHosts } from '../../client/host
 import { shellWord } from '../../client/shell-word.ts';
 import type { ListedHost, ListProblem } from '../../domain/hosts/import/listed-host.ts';
 import { parseHostList } from '../../domain/hosts/import/parse-host-list.ts';
-import { explainProblems, referencesOf, tellWarnings } from '../change/manifest-input.ts';
+import { explainProblems, tellWarnings } from '../change/manifest-input.ts';
+import { referencesOf } from '../change/manifest-references.ts';
 import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 import { passphrasePrompt } from './passphrase-prompt.ts';

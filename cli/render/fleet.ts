@@ -16,7 +16,11 @@ export function renderFleetPlan({ name, waves, plans, hash }: ShownPlan, colors:
   const wide = flags.output === 'wide';
   const render = (...paragraphs: readonly Paragraph[]): string => renderPlanNotes(paragraphs, colors, flags);
   const changed = `would change ${plans.filter(hasChanges).length} of ${counted(plans.length, 'cluster')}:`;
-  const outcome = plans.some(({ action }) => action === 'refuse') ? 'would be refused:' : hash === null ? 'is up to date: nothing to do' : changed;
+  const outcome = plans.some(({ action }) => action === 'refuse')
+    ? 'would be refused:'
+    : hash === null
+      ? 'is up to date: nothing to do'
+      : changed;
   return [
     render({ lead: '', text: `Fleet/${name} ${outcome}`, style: 'bold' }, ...(wide ? [] : mergeRisks(plans, flags))),
     ...waves.flatMap((wave) => [

@@ -1,6 +1,13 @@
 import { describeAddress, sshAddress } from '../../domain/network/reach.ts';
 import { followsSpecification, operationKind } from '../../domain/state/operation-kinds.ts';
-import { describeVersions, type ClusterView, type MachineView, type OperationView, type OwnerView, type ReplicaView } from '../../domain/status/cluster-view.ts';
+import {
+  describeVersions,
+  type ClusterView,
+  type MachineView,
+  type OperationView,
+  type OwnerView,
+  type ReplicaView,
+} from '../../domain/status/cluster-view.ts';
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { formatAge, formatDuration } from './age.ts';
 import { renderColumns } from './table.ts';

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { decodeText } from '../../api/decode-text.mjs';
 import { LIMITS } from '../../api/limits.ts';
-import type { ReadReference } from '../../api/read/fill-references.ts';
+import { fieldOfSecret, type ReadReference } from '../../api/read/fill-references.ts';
 import { textAt, type ManifestDocument } from '../../api/read/manifest-document.ts';
 import type { Wrong } from '../../api/validation/wrong.ts';
 import { messageOf } from '../errors.ts';
@@ -16,10 +16,18 @@ type Sources = {
   readonly folderOf: (source: string) => string | Wrong;
   /** Is called once for each object and each variable or file that it reads, because the manifest may be a stranger's. */
   readonly tell: (notice: string) => void;
+  /** The secrets that the manifest has left in the store, by their IDs. */
+  readonly stored?: ReadonlyMap<string, string> | undefined;
+};
+
+const notStored: Wrong = {
+  reason: 'Required value',
+  message: 'the secret of this reference cannot be read from the store',
+  expected: 'write the value itself. Only the command line reads such references, and only while their cluster exists',
 };
 
 /** Returns a reader of this computer's variables and files for the references of manifests. */
-export function referenceReader({ variables, advise, folderOf, tell }: Sources): ReadReference {
+export function referenceReader({ variables, advise, folderOf, tell, stored }: Sources): ReadReference {
   const told = new Set<string>();
   const tellOnce = (document: ManifestDocument, what: string): void => {
     const notice = `${textAt(document, ['kind'])}/${textAt(document, ['metadata', 'name'])} reads ${what}`;
@@ -27,6 +35,12 @@ export function referenceReader({ variables, advise, folderOf, tell }: Sources):
     told.add(notice);
   };
   return (reference, document, path) => {
+    if ('stored' in reference) {
+      const text = stored?.get(reference.stored);
+      if (text === undefined) return notStored;
+      tellOnce(document, `a stored secret of cluster ${reference.stored.split('/')[0]}`);
+      return fieldOfSecret(text, reference.field);
+    }
     if ('file' in reference) {
       const folder = folderOf((document.originOf?.(path).document ?? document).source ?? '');
       if (typeof folder !== 'string') return folder;

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
-import { runWorkflow, type ResultOf } from './run-workflow.ts';
+import { readers, runWorkflow, type ResultOf } from './run-workflow.ts';
 import { type TemporalSession, withDeadline } from './session.ts';
 
 /** How long the CLI waits for a worker to continue all clusters. The worker goes on after that. */
@@ -18,6 +18,11 @@ export async function describeInstallation(session: TemporalSession, timeoutMs: 
     timeoutMs,
     unchanged: 'nothing was changed',
   });
+}
+
+export async function mayOnlyRead(session: TemporalSession): Promise<boolean> {
+  await describeInstallation(session, 60_000);
+  return readers.has(session);
 }
 
 /** Returns the public key to which the CLI encrypts secrets, so that only this installation's workers can read them. */

@@ -21,6 +21,9 @@ import { withDeadline, type TemporalSession, sinceMs } from './session.ts';
 const POLLER_CHECK_MS = 1_000;
 const ABANDON_MS = 2_000;
 
+/** The sessions in which Temporal has refused to start a workflow. */
+export const readers = new WeakSet<TemporalSession>();
+
 export type WorkflowType = keyof typeof workflows;
 export type InputOf<Type extends WorkflowType> = Parameters<(typeof workflows)[Type]>[0];
 export type ResultOf<Type extends WorkflowType> = Awaited<ReturnType<(typeof workflows)[Type]>>;
@@ -98,6 +101,7 @@ async function runOnce<Type extends RequestType>(session: TemporalSession, reque
 
 /** Asks a worker to start a read-only workflow on behalf of a user whom Temporal does not allow to start workflows (ADR 30). */
 async function startAsReader<Result>(session: TemporalSession, { type, input }: Pick<Read, 'type' | 'input'>, attempt: Attempt) {
+  readers.add(session);
   session.reporter.trace('this user may not start workflows in Temporal, so a worker starts the workflow instead');
   const read = { nonce: randomBytes(8).toString('hex'), type, input, actor: currentActor() };
   await repeatQuery(session, {

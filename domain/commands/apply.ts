@@ -106,7 +106,11 @@ function decideApply(state: ClusterState | undefined, request: ApplyRequest, now
   const tooLarge = checkGrowth(state, desired);
   if (tooLarge !== undefined) return refuse('ChangeNotSupported', `${tooLarge} (replicas that the manifest leaves out stay as they are)`);
   // A Machine on which kubeadm has not run has no version to go back from.
-  const versions = decideClusterVersions({ desired, machines: state.machines.filter((machine) => !isUntouched(machine)), known: knownReleases });
+  const versions = decideClusterVersions({
+    desired,
+    machines: state.machines.filter((machine) => !isUntouched(machine)),
+    known: knownReleases,
+  });
   if (versions.action === 'refuse') return refuse('ChangeNotSupported', ...versions.reasons);
   const coreDns = checkCoreDns(state.desired, desired);
   if (coreDns !== undefined) return refuse('ChangeNotSupported', coreDns);

@@ -2,7 +2,7 @@ import { DELETION_PROTECTION_ANNOTATION, isProtected, withProtection } from '../
 import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { usualReplicas } from '../../api/usual-replicas.ts';
-import { withoutMarks } from '../state/new-cluster.ts';
+import { keepPodNetwork, withoutMarks } from '../state/new-cluster.ts';
 import { ownersIn, findDesired, mapOwners, kindOf, type Owner } from '../state/owner.ts';
 import { RENAMED_FIELDS } from '../../api/validation/renamed-fields.ts';
 import type { FieldOverride } from '../state/cluster-state.ts';
@@ -27,7 +27,7 @@ export type MergedApply = {
  * has set a field since the last apply, reports a conflict instead of silently overwriting it.
  */
 export function mergeApply({ current, overrides, manifest }: Merge): MergedApply {
-  const marked = leaveToAutoscaler(settleSafeguards(inheritProtection(manifest, current), current), overrides);
+  const marked = leaveToAutoscaler(settleSafeguards(inheritProtection(keepPodNetwork(manifest, current), current), current), overrides);
   const { desired, restarted } = keepRestarts(current, keepReplicas(current, marked, overrides), overrides);
   const changes = compareDesired(current, desired);
   const leftOut = new Set([...leftOutFields(marked), ...restarted]);

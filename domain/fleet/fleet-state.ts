@@ -24,10 +24,13 @@ export type MemberProgress = {
   readonly deadline?: number;
 };
 
+/** `replicas` has those that the manifest sets, by `replicasField`. */
+export type StoredManifest = { readonly id: string; readonly replicas: Readonly<Record<string, number>> };
+
 /** A manifest that the fleet has to send to a cluster. */
 export type MemberChange = Pick<ApplyRequest, 'seenSpecification' | 'mayLose' | 'hosts'> & {
-  /** The admitted specification, with references instead of secrets. */
-  readonly desired: DesiredCluster;
+  /** The admitted specification, with references instead of secrets, or where the store has it. */
+  readonly desired: DesiredCluster | StoredManifest;
   /** Hash of the manifest. An approval ends when it changes. */
   readonly hash: string;
   /** True if the cluster already matches, and the manifest only takes over fields that a command has set. */

@@ -35,7 +35,7 @@ export function expectedOf(member: Member): Expected | undefined {
   const { specification, isOvertaken } = member;
   if (specification === undefined) return undefined;
   const sent = isOvertaken === true ? undefined : newestChange(member);
-  return { specification, ...(sent && { replicas: replicasOf(sent.desired) }) };
+  return { specification, ...(sent && { replicas: 'id' in sent.desired ? sent.desired.replicas : replicasOf(sent.desired) }) };
 }
 
 /** Returns the replicas that a manifest sets. */

@@ -84,6 +84,7 @@ export function projectHosts(
   const held = new Map(inventory.flatMap(({ host, claim }) => (claim?.cluster.uid === cluster.uid ? [[claim.machine, host.name]] : [])));
   const [hosts, warnings]: [Record<string, string>, string[]] = [{}, []];
   const isNew = held.size === 0;
+  const hostless: string[] = [];
   const [barred, noted]: [FindingOfHost[], FindingOfHost[]] = [[], []];
   for (const { taking, leaving } of turns) {
     const requests = taking.map((request) => ({ ...request, clusterUid: cluster.uid }));
@@ -97,6 +98,7 @@ export function projectHosts(
     const lacking = requests.filter(({ machine }) => !held.has(machine) && !chosen.has(machine));
     warnings.push(...lacking.flatMap((request) => explainKeptHosts(request, inventory)));
     const unordered = lacking.filter(({ requirements }) => !orderingPools.includes(requirements.pool ?? ''));
+    hostless.push(...unordered.map(({ machine }) => machine));
     barred.push(...unordered.flatMap((request) => findBarred(request, [...entries.values()], new Set(chosen.values()))));
     for (const { machine, role } of requests) {
       const host = entries.get(held.get(machine) ?? chosen.get(machine) ?? '')?.host;
@@ -126,9 +128,19 @@ export function projectHosts(
     barred.length === 0 ? [] : [...describeFindings(barred, ' cannot be used'), `After the remedy, run: slipway host check ${names}`];
   return {
     hosts,
-    warnings: [...new Set(warnings), ...describeFindings(noted, ''), ...(isRefused ? [] : ofBarred)],
+    warnings: [
+      ...new Set(warnings),
+      ...(barred.length === 0 ? warnOfMissing(hostless.length) : []),
+      ...describeFindings(noted, ''),
+      ...(isRefused ? [] : ofBarred),
+    ],
     refusals: isRefused ? ofBarred : [],
   };
+}
+
+function warnOfMissing(count: number): readonly string[] {
+  const lacking = count === 1 ? '1 new Machine has no free host, and waits' : `${count} new Machines have no free host, and wait`;
+  return count === 0 ? [] : [`${lacking} until the inventory has more. Add them first: slipway host add ADDRESS`];
 }
 
 type FindingOfHost = HostFinding & { readonly host: Host };

@@ -81,7 +81,10 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
     }
     for (const planned of plan.operations.get(operation)?.start ?? []) steps.push({ ...projectStep(current, planned), round });
     const machines = machinesByName(current.machines);
-    const done = { made: current.machines.slice(known), steps: plan.start.map((step) => ({ step, machine: machines.get(step.machine ?? '') })) };
+    const done = {
+      made: current.machines.slice(known),
+      steps: plan.start.map((step) => ({ step, machine: machines.get(step.machine ?? '') })),
+    };
     if (plan.operations.size === 1) rounds.push(done);
     current = carryOut(current, plan.start, facts);
     const predicted = predict(current, seen, rounds);

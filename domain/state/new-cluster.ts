@@ -33,5 +33,11 @@ export function newCluster({ placement, desired, now }: NewCluster): ClusterStat
 export function withoutMarks(manifest: DesiredCluster): DesiredCluster {
   const { replicasLeftOut: _mark, ...controlPlane } = manifest.controlPlane;
   const machineDeployments = manifest.machineDeployments.map(({ replicasLeftOut: _marked, ...deployment }) => deployment);
-  return { ...manifest, controlPlane, machineDeployments };
+  return { ...keepPodNetwork(manifest, undefined), controlPlane, machineDeployments };
+}
+
+/** Gives a manifest without a Pod network that of the cluster, if that exists. Before 0.5.0 the default was another. */
+export function keepPodNetwork(manifest: DesiredCluster, current: DesiredCluster | undefined): DesiredCluster {
+  const { podCIDRLeftOut, ...network } = manifest.network;
+  return podCIDRLeftOut ? { ...manifest, network: { ...network, podCIDR: (current ?? manifest).network.podCIDR } } : manifest;
 }

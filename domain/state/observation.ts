@@ -88,7 +88,9 @@ export type ClusterObservation = {
   >;
   readonly backends: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
   /** The static Pods of the control planes. Undefined: not requested. */
-  readonly components?: Observed<readonly { readonly machine: string; readonly type: string; readonly healthy: boolean; readonly message: string }[]>;
+  readonly components?: Observed<
+    readonly { readonly machine: string; readonly type: string; readonly healthy: boolean; readonly message: string }[]
+  >;
   /** Data on the cluster's Machines. Undefined: not requested. */
   readonly data?: ObservedData;
   /** Undefined: not requested. */

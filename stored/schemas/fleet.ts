@@ -18,7 +18,7 @@ const memberChange = objectOf<MemberChange>()({
   hosts: plannedHosts.exactOptional(),
   mayLose: lines.exactOptional(),
   seenSpecification: z.string().exactOptional(),
-  desired: desiredCluster,
+  desired: z.union([desiredCluster, z.strictObject({ id: z.string(), replicas: z.record(z.string(), z.number()) })]),
   hash: z.string(),
   isIdle: flag,
 });

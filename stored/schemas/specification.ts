@@ -51,6 +51,7 @@ const metadata = objectOf<Metadata>()({ labels: texts, annotations: texts });
 
 const clusterNetwork = objectOf<ClusterNetwork>()({
   podCIDR: z.string(),
+  podCIDRLeftOut: flag,
   serviceCIDR: z.string(),
   serviceDomain: z.string(),
   apiServerPort: z.number(),

@@ -257,7 +257,7 @@ test("the service's own start closes such an installation too, unless the servic
 
 test('the worker of an open demo refuses hosts from other clients, and a plan closes nothing', async () => {
   await openUnasked();
-  const onHosts = await installed().succeed(['generate', 'cluster', 'metal', '--infrastructure', 'ssh']);
+  const onHosts = await installed().succeed(['generate', 'cluster', '--long', 'metal', '--infrastructure', 'ssh']);
   const refusal = /open to every user.*slipway up/;
   const hosts = [{ address: '127.0.0.1', key: '' }];
   const connection = Connection.lazy({ address: address() });

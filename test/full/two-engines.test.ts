@@ -132,7 +132,10 @@ test('if the Temporal worker that began creating a cluster on SSH hosts is offli
   await writeFile(keyFile, lent.key.privateKey, { mode: 0o600 });
   await writeFile(file, `address,user,key file\n${lent.hosts[0]?.address},${lent.user},${keyFile}\n`);
   expect(await onA(`host import -f ${file} --trust-on-first-use`)).toEqual(succeeds);
-  await writeFile(file, await first.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']));
+  await writeFile(
+    file,
+    await first.succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']),
+  );
   expect(await onA(`apply -f ${file} --yes --detach`)).toEqual(succeeds);
   await killProcess(requireProcess(first.home, 'worker'));
 

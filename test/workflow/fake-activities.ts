@@ -320,6 +320,8 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
       await act('readRevisions');
       return { uid: `uid-${name}`, revisions: [], leftOut: 0, ...(undo === undefined ? {} : { undo: undo.current }) };
     },
+    readSpecification: async () => Promise.reject(ApplicationFailure.nonRetryable('the fake activities keep no revisions')),
+    revealSecrets: sealed('revealSecrets'),
     collectSupport: sealed('collectSupport'),
     lookUpCluster: async () => {
       await act('lookUpCluster');

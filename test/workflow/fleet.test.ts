@@ -33,10 +33,10 @@ test('a fleet goes on from the store after its workflow is lost, waits for an ap
   await using _world = await startSimulation(1000);
   const session = sessionOf(env());
   const admitted = await ask('admitClusters', { manifests: ['early', 'late'].map((name) => simulatedDesired(name, 1, 0)) });
-  const members = admitted.map(({ desired, placement }) => ({
-    identity: { installation: placement.installation, uid: placement.uid, name: desired.name },
+  const members = admitted.map(({ name, placement, stored }) => ({
+    identity: { installation: placement.installation, uid: placement.uid, name },
     manifest: '',
-    change: { desired, hash: '' },
+    change: { desired: stored, hash: '' },
   }));
   const waves = ['early', 'late'].map((name) => ({ name, clusters: [name], maxConcurrency: 1, soakMs: 1, approval: name === 'late' }));
   await sendToFleet(session, 'shop', 'apply', { actor, onFailure: 'block', fleet: { name: 'shop', waves }, members });

@@ -21,6 +21,8 @@ export type PlanInput = {
   readonly cluster: string;
   /** Plans with the same ID download each chart and index only once. */
   readonly fetchId?: string;
+  /** Set for a user who may only read. The plan then runs no provisioner, helm, check or rule of the manifest. */
+  readonly isOfReader?: true;
   readonly comingHosts?: readonly ComingHost[];
   /** The manifest's pools, which an apply stores first. */
   readonly comingPools?: readonly ComingPool[];

@@ -1,6 +1,7 @@
 /**
  * Every workflow that `runWorkflow` may start, with its kind:
- * - `read` changes nothing and returns no credential, so a read-only user may request it (ADR 30).
+ * - `read` changes nothing and returns no credential, so a read-only user may request it (ADR 30). `answerReader` narrows those
+ *   whose input could make a worker connect somewhere or run something.
  * - `restricted` needs Temporal's write role, but ending it at any moment leaves nothing half done. `applyCluster` is one, because it takes
  *   effect in a single command to the cluster's workflow.
  * - `change` appears in Temporal's default list (ADR 26). Once it has begun, it runs to its end even if the CLI gives up.
@@ -26,7 +27,7 @@ export const requestKinds = {
   describeInstallation: 'read',
   drillBackup: 'restricted',
   exportBackupKeys: 'change',
-  findFleets: 'restricted',
+  findFleets: 'read',
   forgetPoolMachines: 'change',
   freeHost: 'change',
   issueKubeconfig: 'restricted',
@@ -43,10 +44,10 @@ export const requestKinds = {
   locateBackup: 'restricted',
   observeBackups: 'read',
   observeCluster: 'read',
-  planCluster: 'restricted',
+  planCluster: 'read',
   planClusterRelease: 'read',
-  planClusters: 'restricted',
-  planPools: 'restricted',
+  planClusters: 'read',
+  planPools: 'read',
   readAuditLogPage: 'restricted',
   readAutoscalerLedger: 'read',
   readFleet: 'read',
@@ -54,6 +55,7 @@ export const requestKinds = {
   readMachineLogs: 'read',
   readRevisions: 'read',
   readSoftware: 'read',
+  readSpecification: 'read',
   recoverLostCluster: 'change',
   recoverOntoNew: 'change',
   rehearseManifest: 'change',
@@ -62,6 +64,7 @@ export const requestKinds = {
   renderOidcKubeconfig: 'read',
   reportBackups: 'read',
   requestDeletion: 'change',
+  revealSecrets: 'restricted',
   revokeKubeconfig: 'change',
   revokeKubeconfigsOf: 'change',
   rotateBackupKey: 'change',

@@ -31,7 +31,10 @@ import { applyCluster } from '../requests/apply-cluster.ts';
 import { FleetInbox } from './fleet-inbox.ts';
 import { EarlierWaves, watch } from './watch.ts';
 
-const { isClusterStored } = proxyActivities<ReturnType<typeof createFleetActivities>>({ ...persistent, summary: 'look into the store' });
+const { isClusterStored, loadManifest } = proxyActivities<ReturnType<typeof createFleetActivities>>({
+  ...persistent,
+  summary: 'look into the store',
+});
 
 /** Pause before a command is sent again to a cluster whose workflow is being replaced. */
 const againMs = 2000;
@@ -96,16 +99,25 @@ async function perform(inbox: FleetInbox, step: FleetStep, earlier: EarlierWaves
 }
 
 /** Sends a cluster its change. A refusal stops the fleet like any other failure. */
-async function begin(inbox: FleetInbox, { identity: { name }, change, mayResume }: Member): Promise<void> {
+async function begin(inbox: FleetInbox, { identity: { name, uid }, change, mayResume }: Member): Promise<void> {
   if (change === undefined) return;
   const state = inbox.current();
-  const { hash, isIdle: _isIdle, ...manifest } = change;
-  const outcome = await executeChild(applyCluster, {
-    workflowId: `${fleetWorkflowId(state.name)}/apply/${name}`,
-    args: [{ ...state.options, ...manifest, ...(mayResume !== true && { keepsStopped: true as const }) }],
-    typedSearchAttributes: [{ key: clusterNameKey, value: name }],
-    staticSummary: `wave ${currentWave(state)?.name}: apply ${name}`,
-  }).then(
+  const { hash, isIdle: _isIdle, desired: given, ...manifest } = change;
+  const send = async () =>
+    executeChild(applyCluster, {
+      workflowId: `${fleetWorkflowId(state.name)}/apply/${name}`,
+      args: [
+        {
+          ...state.options,
+          ...manifest,
+          desired: 'id' in given ? await loadManifest({ uid, id: given.id }) : given,
+          ...(mayResume !== true && { keepsStopped: true as const }),
+        },
+      ],
+      typedSearchAttributes: [{ key: clusterNameKey, value: name }],
+      staticSummary: `wave ${currentWave(state)?.name}: apply ${name}`,
+    });
+  const outcome = await send().then(
     ({ operationId, specification }) =>
       ({ phase: 'Changing', operation: operationId, reasons: [], ...defined({ specification }) }) as const,
     async (error: unknown) =>

@@ -14,7 +14,7 @@ import type { PlanInput } from '../contracts/request-contracts.ts';
 
 type Activities = ReturnType<typeof createFleetActivities>;
 const { compareManifests } = proxyActivities<Activities>({ ...admission, retry: { maximumAttempts: 2 } });
-const { loadFleet } = proxyActivities<Activities>(interactive);
+const { loadFleet, storeManifest } = proxyActivities<Activities>(interactive);
 export const { findFleets } = proxyActivities<Activities>(interactive);
 
 type Manifests = { readonly manifests: readonly DesiredCluster[] };
@@ -27,7 +27,7 @@ export async function planClusters({
   takenHosts = [],
   ...shared
 }: Manifests &
-  Pick<PlanInput, 'comingHosts' | 'takenHosts' | 'comingPools' | 'comingDemands'> & {
+  Pick<PlanInput, 'comingHosts' | 'takenHosts' | 'comingPools' | 'comingDemands' | 'isOfReader'> & {
     readonly force?: true;
     readonly fetchId?: string;
   }): Promise<readonly MemberPlan[]> {
@@ -64,9 +64,13 @@ export async function planClusters({
   return (await Promise.all([Promise.all(plans), taken]))[0];
 }
 
-/** Stores the manifests' secrets and charts, so that every wave gets the same ones, however late its turn comes. */
+/** Stores the manifests with their secrets and charts, so that every wave gets the same ones, however late its turn comes. */
 export async function admitClusters({ manifests }: Manifests) {
-  return Promise.all(manifests.map((desired) => admitCluster({ desired })));
+  const admit = async (manifest: DesiredCluster) => {
+    const { desired, placement } = await admitCluster({ desired: manifest });
+    return { name: desired.name, placement, stored: await storeManifest({ uid: placement.uid, desired }) };
+  };
+  return Promise.all(manifests.map(admit));
 }
 
 /** Reads a fleet whose workflow has ended. Without a name, or if there is no such fleet, returns the names of those that exist. */

@@ -6,7 +6,7 @@ import { changesOwnEncryption } from '../../domain/commands/check-storage.ts';
 import { refuse, type Accepted, type Decision } from '../../domain/commands/command.ts';
 import { decide } from '../../domain/commands/commands.ts';
 import { warnOfKubeVersions } from '../../domain/helm/plan-releases.ts';
-import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
+import { hasChanges, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { findDrift, type Drift } from '../../domain/plan/find-drift.ts';
 import { nothingObserved } from '../../domain/plan/plan-facts.ts';
 import type { PlanFacts } from '../../domain/holds/facts.ts';
@@ -52,6 +52,8 @@ const { previewHosts, previewRoom } = proxyActivities<ReturnType<typeof createIn
 const { previewManifest } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...interactive, startToCloseTimeout: '5 minutes' });
 const { checkEncryptionChange } = proxyActivities<ReturnType<typeof createPlanActivities>>(once);
 
+const untried = "you may only read, so this plan has tried no chart, cloud, check or class's rule; the apply may still refuse";
+
 /** Previews a command without changing anything. Returns whether the cluster would accept it, and the steps that would follow. */
 export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
   const input = { fetchId: workflowInfo().runId, ...given };
@@ -61,16 +63,20 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
     return { cluster, action: 'refuse', refusal: 'NotFound', reasons: [`there is no cluster ${cluster}`], ...nothing };
   }
   const asked = await decideAsAsked(input, state);
-  const rules = await checkClassRules(input, state, asked);
-  const decision = rules.reasons.length > 0 ? refuse('ChangeNotSupported', ...rules.reasons) : await refuseUnreadable(input, state, asked);
-  const ofSteps = await withReleases(input, decision, await planDecision(input, state, decision));
-  const plan = await withHosts(input, decision, await withPools(input, state, decision, ofSteps));
+  const { isOfReader } = input;
+  const rules = isOfReader ? { reasons: [], warnings: [] } : await checkClassRules(input, state, asked);
+  const checked = isOfReader ? asked : await refuseUnreadable(input, state, asked);
+  const decision = rules.reasons.length > 0 ? refuse('ChangeNotSupported', ...rules.reasons) : checked;
+  const ofSteps = await planDecision(input, state, decision);
+  const tried = isOfReader ? ofSteps : await withPools(input, state, decision, await withReleases(input, decision, ofSteps));
+  const plan = await withHosts(input, decision, tried);
   const { desired } = decision.action === 'accept' ? decision.state : { desired: state?.desired };
   const isNew = state === undefined && input.command === 'apply';
   const unsupported = isNew ? supportWarning(input.request.desired.controlPlane.version, { now: Date.now() }) : undefined;
   const warnings = [
     ...(plan.warnings ?? []),
     ...rules.warnings,
+    ...(isOfReader && hasChanges(plan) ? [untried] : []),
     ...(state !== undefined && decision.action === 'accept' ? await lookForEndedAccess(input, state, decision.state) : []),
     ...(state !== undefined && decision.action === 'accept' ? warnOfChange(state, decision.state) : []),
     ...(decision.action === 'accept' && decision.answer.result === 'started' ? warnOfFirewall(state?.desired, decision.state) : []),
@@ -148,7 +154,7 @@ async function decideAsAsked(input: PlanInput, state: ClusterState | undefined):
   if (input.command !== 'apply') return decide(input.command, state, { ...input.request, actor }, now);
   const desired = await previewManifest({
     desired: input.request.desired,
-    ...defined({ uid: state?.identity.uid, fetchId: input.fetchId }),
+    ...defined({ uid: state?.identity.uid, fetchId: input.fetchId, isOfReader: input.isOfReader }),
   });
   const placement = { installation: '', uid: '', host: '' };
   return decide('apply', state, { ...input.request, desired, placement, actor, onFailure: 'block' }, now);
@@ -295,10 +301,14 @@ async function lookForRisks(before: ClusterState, state: ClusterState, { steps }
   });
 }
 
-async function look(state: ClusterState, { comingPools = [] }: Pick<PlanInput, 'comingPools'> = {}): Promise<PlanFacts> {
+async function look(
+  state: ClusterState,
+  { comingPools = [], isOfReader }: Pick<PlanInput, 'comingPools' | 'isOfReader'> = {},
+): Promise<PlanFacts> {
   const { allocation } = state;
   if (allocation === undefined) return nothingObserved;
-  const request = factsRequest(state, allocation);
+  const { checks, ...others } = factsRequest(state, allocation);
+  const request = { ...others, ...(!isOfReader && defined({ checks })) };
   const facts = await observePlanFacts(request);
   if (comingPools.length === 0) return facts;
   // The steps will meet the manifest's pools. Their room decides whether a rollout makes or removes a Machine first, and their location

@@ -21,6 +21,8 @@ type PoolsInput = {
   readonly probes: Parameters<Inventory['saveProbes']>[0]['pools'];
   /** Names of the clusters that change together with the pools. Their own plans judge whether they fit. */
   readonly replanned: readonly string[];
+  /** As for `planCluster`. */
+  readonly isOfReader?: true;
 };
 
 /** `probes` names the pools whose liveness probes change. */
@@ -29,16 +31,16 @@ type PoolsPlan = { readonly pools: readonly PoolPlan[]; readonly probes: readonl
 >;
 
 /** Previews what storing pools and their probes does to the clusters that run on them, and changes nothing. */
-export async function planPools({ pools, comingPools, probes, replanned }: PoolsInput): Promise<PoolsPlan> {
+export async function planPools({ pools, comingPools, probes, replanned, isOfReader }: PoolsInput): Promise<PoolsPlan> {
   const [plans, changedProbes] = await Promise.all([
-    pools.length === 0 ? [] : comparePools({ pools }),
+    pools.length === 0 ? [] : comparePools({ pools, ...defined({ isOfReader }) }),
     probes.length === 0 ? [] : saveProbes({ pools: probes, dryRun: true }),
   ]);
   const found = await Promise.all([...new Set(plans.flatMap(({ clusters }) => clusters))].map((name) => lookUpCluster({ name })));
   const states = found.flatMap(({ state }) => state ?? []);
   const verdicts = await Promise.all(
     states
-      .filter(({ identity }) => !replanned.includes(identity.name))
+      .filter(({ identity }) => !isOfReader && !replanned.includes(identity.name))
       .map((state) => askPools({ comingPools }, { before: state, after: state, steps: [] })),
   );
   return {

@@ -4,8 +4,9 @@ import { addonsOf } from '../../domain/status/addons.ts';
 import { sshReach } from '../../domain/network/reach.ts';
 import { interactive } from '../contracts/activity-options.ts';
 import { isRead, readQuery, type Read, type ReaderSinks } from '../contracts/reads.ts';
-import { readFleet } from './fleet-requests.ts';
+import { findFleets, planClusters, readFleet } from './fleet-requests.ts';
 import * as requests from './requests.ts';
+import { planCluster } from './plan-cluster.ts';
 
 /** Workflows for users with Temporal's read role, who may send queries but may not start workflows (ADR 30). */
 
@@ -20,14 +21,22 @@ export async function acceptReaders(): Promise<void> {
 
 /** Runs a request that only reads, and refuses all others. */
 export async function answerReader({ type, input }: Read): Promise<unknown> {
-  if (!isRead(type)) {
-    throw ApplicationFailure.nonRetryable(
-      "this request needs Temporal's role write, and you may only read. Nothing was changed.",
-      'NotAllowed',
-    );
-  }
-  return Reflect.apply({ ...requests, readFleet, ...withOwnAddresses }[type], undefined, [input]);
+  if (!isRead(type)) throw notAllowed();
+  return Reflect.apply({ ...requests, readFleet, findFleets, ...withOwnAddresses, ...plans }[type], undefined, [input]);
 }
+
+const notAllowed = () =>
+  ApplicationFailure.nonRetryable("this request needs Temporal's role write, and you may only read. Nothing was changed.", 'NotAllowed');
+
+/** Plans of manifests, which may come from an unreviewed change. */
+const plans = {
+  planCluster(input: Parameters<typeof planCluster>[0]) {
+    if (input.command !== 'apply') throw notAllowed();
+    return planCluster({ ...input, isOfReader: true });
+  },
+  planClusters: (input: Parameters<typeof planClusters>[0]) => planClusters({ ...input, isOfReader: true }),
+  planPools: (input: Parameters<typeof requests.planPools>[0]) => requests.planPools({ ...input, isOfReader: true }),
+};
 
 /**
  * Read-only requests whose input contains network addresses. These wrappers substitute the cluster's recorded addresses, so that a

@@ -47,7 +47,7 @@ const reading = proxyActivities<Requests>(transferOnce);
 
 export const { describeInstallation, observeCluster, planClusterRelease, readHistory, readRevisions, showPatchSchedule } = answering;
 export const { listKubeconfigs, renderOidcKubeconfig, sealOidcKubeconfig, issueMachineAccess, readMachineLogs, readSoftware } = answering;
-export const { listHistories } = answering;
+export const { listHistories, readSpecification, revealSecrets } = answering;
 export const { admitCluster } = proxyActivities<Requests>(admission);
 export const { collectSupport } = proxyActivities<Requests>(once);
 

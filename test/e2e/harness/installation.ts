@@ -119,5 +119,13 @@ function cleanEnvironment(root: string): NodeJS.ProcessEnv {
   );
   // A test never waits for Temporal's server to be compiled.
   const open = hasServer() ? {} : { SLIPWAY_OPEN: '1' };
-  return { ...Object.fromEntries(kept), ...open, SLIPWAY_HOME: root, SLIPWAY_NO_SERVICE: '1', TMPDIR: join(root, 'tmp'), NO_COLOR: '1', COLUMNS: '1000' };
+  return {
+    ...Object.fromEntries(kept),
+    ...open,
+    SLIPWAY_HOME: root,
+    SLIPWAY_NO_SERVICE: '1',
+    TMPDIR: join(root, 'tmp'),
+    NO_COLOR: '1',
+    COLUMNS: '1000',
+  };
 }

@@ -26,7 +26,7 @@ export async function liveInCloud(first: Installation, cloud: Cloud): Promise<vo
   const { env, listEverything, deleteServer, flags, paidFor = '' } = cloud;
   const [cluster, file] = [first.clusterName('cloud'), join(first.home.root, 'cluster.yaml')];
   async function generate(version: string, workers: number): Promise<void> {
-    const manifest = await first.succeed(['generate', 'cluster', cluster, ...flags, '--kubernetes-version', version]);
+    const manifest = await first.succeed(['generate', 'cluster', '--long', cluster, ...flags, '--kubernetes-version', version]);
     const endpoint = env['HCLOUD_ENDPOINT'] === undefined ? '' : `    - {name: HCLOUD_ENDPOINT, value: "${env['HCLOUD_ENDPOINT']}"}\n`;
     await writeFile(
       file,

@@ -39,7 +39,7 @@ async function loseServers(installation: Installation, { env, flags, cutPower, d
   const { home, succeed } = installation;
   const [cluster, file] = [installation.clusterName('lost'), join(home.root, 'lost.yaml')];
   const endpoint = env['HCLOUD_ENDPOINT'] === undefined ? '' : `    - {name: HCLOUD_ENDPOINT, value: "${env['HCLOUD_ENDPOINT']}"}\n`;
-  const manifest = await succeed(['generate', 'cluster', cluster, ...flags, '--worker-machine-count', '2']);
+  const manifest = await succeed(['generate', 'cluster', '--long', cluster, ...flags, '--worker-machine-count', '2']);
   await writeFile(file, manifest.replace('    env:\n', `$&${endpoint}`));
   await succeed(['apply', '-f', file, '--yes'], { env });
   const kubectl = await kubectlFor(installation, cluster);

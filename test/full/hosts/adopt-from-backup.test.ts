@@ -27,7 +27,16 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
   await writeFile(keyFile, lent.key.privateKey, { mode: 0o600 });
   const add = (address = '') => ['host', 'add', address, '--user', lent.user, '--key-file', keyFile, '--trust-on-first-use'];
   for (const { address } of lent.hosts) await lost.succeed(add(address));
-  const generated = await lost.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']);
+  const generated = await lost.succeed([
+    'generate',
+    'cluster',
+    '--long',
+    cluster,
+    '--infrastructure',
+    'ssh',
+    '--worker-machine-count',
+    '0',
+  ]);
   for (const workers of ['0', '1']) {
     await writeFile(manifest, generated.replace('replicas: 0', `replicas: ${workers}`));
     await lost.succeed(['apply', '-f', manifest, '--yes']);

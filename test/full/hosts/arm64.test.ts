@@ -28,7 +28,7 @@ test('an arm64 host without a container runtime joins an amd64 control plane, an
     installation.succeed(['host', 'add', address, '--user', lent.user, '--key-file', keyFile, '--trust-on-first-use']);
 
   await add(lent.hosts[0]?.address ?? '');
-  const generate = ['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0'];
+  const generate = ['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0'];
   await writeFile(manifest, await installation.succeed(generate));
   await installation.succeed(['apply', '-f', manifest, '--yes']);
   await add(await virtual.boot(200));

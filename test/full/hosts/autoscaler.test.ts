@@ -52,7 +52,7 @@ test('the autoscaler switches on the available hosts for unschedulable Pods, and
   await installation.succeed(['host', 'check', '--all']);
 
   const documents = parseAllDocuments(
-    await installation.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']),
+    await installation.succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']),
   );
   if (!Array.isArray(documents)) throw new Error('nothing was generated');
   for (const document of documents) {

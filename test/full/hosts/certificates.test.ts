@@ -45,7 +45,7 @@ beforeAll(async () => {
     await inHome('hosts.csv', `address,user,name,key file\n${rows.join('')}`),
     '--trust-on-first-use',
   ]);
-  const generate = ['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1'];
+  const generate = ['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1'];
   const documents = [...parseAllDocuments(await installation.succeed([...generate, '--api-version', 'v1beta1']))];
   const controlPlane = documents.find((document) => document.get('kind') === 'KubeadmControlPlane');
   // With a small quota the health watch reads the control plane at each check, and not every five minutes.

@@ -22,7 +22,7 @@ beforeAll(async () => {
   repository = await startChartRepository([{ version: '1.0.0' }]);
   await installed().succeed(lab.importHosts);
   const flags = ['--infrastructure', 'ssh', '--worker-machine-count', '1', '--virtual-address', lab.freeAddress(200)];
-  generated = await installed().succeed(['generate', 'cluster', cluster, ...flags]);
+  generated = await installed().succeed(['generate', 'cluster', '--long', cluster, ...flags]);
 });
 afterAll(async () => {
   repository.stop();

@@ -76,7 +76,7 @@ test('a cloud controller initializes the Nodes by their provider IDs, and remove
     { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'cloud' }, stringData: { token: 'canary-of-the-cloud' } },
     chartProxy('controller', { ...chart, valuesTemplate: `cloud: ${cloud.url}` }),
   ];
-  const generated = await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']);
+  const generated = await succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']);
   const manifest = join(home.root, 'cloud.yaml');
   await writeFile(manifest, [...inCloud(generated), ...own.map((document) => stringify(document))].join('---\n'));
 

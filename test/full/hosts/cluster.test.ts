@@ -56,7 +56,7 @@ test('a cluster of 3 control planes and 2 workers on SSH hosts can be scaled and
       '--kubernetes-version',
       version,
     ];
-    const documents = parseAllDocuments(await installation.succeed(['generate', 'cluster', cluster, ...flags]));
+    const documents = parseAllDocuments(await installation.succeed(['generate', 'cluster', '--long', cluster, ...flags]));
     if (!Array.isArray(documents)) throw new Error('nothing was generated');
     for (const document of documents) {
       if (!isMap(document.contents)) continue;

@@ -32,7 +32,16 @@ beforeAll(async () => {
   lab = await startHomeLab(installed().home.root, { count: 3, label: 'confined' });
   endpoint = lab.freeAddress(200);
   await installed().succeed(lab.importHosts);
-  generated = await installed().succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']);
+  generated = await installed().succeed([
+    'generate',
+    'cluster',
+    '--long',
+    cluster,
+    '--infrastructure',
+    'ssh',
+    '--worker-machine-count',
+    '1',
+  ]);
   await installed().succeed(await write());
   kubectl = await kubectlFor(installed(), cluster);
   const machines = await getMachines(installed(), cluster);

@@ -32,7 +32,17 @@ test('a host with a volume is upgraded in place although a host is free, and hos
     await inHome('hosts.csv', `address,user,name,key file\n${rows.join('')}`),
     '--trust-on-first-use',
   ]);
-  const generate = ['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1', '--kubernetes-version'];
+  const generate = [
+    'generate',
+    'cluster',
+    '--long',
+    cluster,
+    '--infrastructure',
+    'ssh',
+    '--worker-machine-count',
+    '1',
+    '--kubernetes-version',
+  ];
   const manifest = async (version: string) => inHome('cluster.yaml', await installation.succeed([...generate, version]));
   await installation.succeed(['apply', '-f', await manifest(releaseBefore), '--yes']);
   const kubectl = await kubectlFor(installation, cluster);

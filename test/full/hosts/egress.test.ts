@@ -58,7 +58,7 @@ printf '[host."https://${registries.company}"]\\n' >owner.test/hosts.toml`,
   await writeFile(join(home.root, 'key'), lent.key.privateKey, { mode: 0o600 });
   const flags = ['--user', lent.user, '--key-file', join(home.root, 'key'), '--trust-on-first-use'];
   for (const { name, address } of lent.hosts) await succeed(['host', 'add', address, '--name', name, ...flags]);
-  const plain = await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']);
+  const plain = await succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']);
   const endpoint = { controlPlaneEndpoint: { host: company.address.replace(/\d+$/, '200') }, loadBalancer: { hosts: [balancer] } };
   const generated = writeDocuments(readValues(plain).map((document) => withSettings(document, set('SSHCluster', 'spec', endpoint))));
 
@@ -88,7 +88,7 @@ printf '[host."https://${registries.company}"]\\n' >owner.test/hosts.toml`,
 test('a running cluster in Docker gets a ClusterEgress, passes it on to a new Machine, and loses it again', async () => {
   const { succeed } = installed();
   const cluster = installed().clusterName('docker');
-  const generate = (workers: number) => succeed(['generate', 'cluster', cluster, '--worker-machine-count', String(workers)]);
+  const generate = (workers: number) => succeed(['generate', 'cluster', '--long', cluster, '--worker-machine-count', String(workers)]);
   await apply(await generate(0));
   const [first] = await getMachines(installed(), cluster);
   const [container] = await docker.listContainers({ filters: { name: [first?.name ?? ''] } });

@@ -78,7 +78,7 @@ beforeAll(async () => {
   lab = await startFenceLab(installed().home.root, 'fencing');
   await slipway(...lab.importHosts);
   const flags = ['--infrastructure', 'ssh', '--control-plane-machine-count', '3', '--virtual-address', lab.freeAddress(200)];
-  await slipway(...(await lab.write(await slipway('generate', 'cluster', cluster, ...flags))));
+  await slipway(...(await lab.write(await slipway('generate', 'cluster', '--long', cluster, ...flags))));
   kubectl = await kubectlFor(installed(), cluster);
   nodes = await findNodeHosts(kubectl, lab.hosts);
   note('created');

@@ -42,6 +42,7 @@ export async function createFullHouse(
     const generate = [
       'generate',
       'cluster',
+      '--long',
       cluster,
       '--infrastructure',
       'ssh',

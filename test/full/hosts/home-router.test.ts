@@ -24,7 +24,16 @@ const onAll = (script: string) => Promise.all(lab.hosts.map(({ name }) => readIn
 const withSsh = (...args: readonly string[]) => installed().run(args, { env: { PATH: `${at('bin')}:${installed().env['PATH']}` } });
 
 async function apply(version: string): Promise<void> {
-  const generated = await installed().succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--kubernetes-version', version]);
+  const generated = await installed().succeed([
+    'generate',
+    'cluster',
+    '--long',
+    cluster,
+    '--infrastructure',
+    'ssh',
+    '--kubernetes-version',
+    version,
+  ]);
   await installed().succeed(
     await lab.write(generated, { ...heldByControlPlanes(lab.freeAddress(200)), 'KubeadmControlPlane spec.replicas': 3 }),
   );

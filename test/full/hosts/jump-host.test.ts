@@ -81,7 +81,7 @@ iptables -I INPUT -p tcp --syn -s "$(ip -4 route show default | cut -d' ' -f3)" 
     ];
     const apply = async (version: string): Promise<void> => {
       const flags = ['--infrastructure', 'ssh', '--worker-machine-count', '1', '--kubernetes-version', version];
-      const generated = await installation.succeed(['generate', 'cluster', cluster, ...flags]);
+      const generated = await installation.succeed(['generate', 'cluster', '--long', cluster, ...flags]);
       const stdin = [generated, ...documents.map((each) => stringify(each))].join('---\n');
       await installation.succeed(['apply', '-f', '-', '--yes'], { stdin });
       note(`${version} is applied`);

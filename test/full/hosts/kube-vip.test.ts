@@ -61,7 +61,7 @@ test('a kube-vip Pod in files serves the endpoint while the cluster is created, 
     (await Promise.all(hosts.map(async ({ name }) => ((await readInside(name, command)) === '' ? [] : [name])))).flat();
   const findHolders = () => findHosts(`ip -4 -o address show to ${address}`);
   const flags = ['--infrastructure', 'ssh', '--control-plane-endpoint', address, '--worker-machine-count', '0'];
-  const generated = await succeed(['generate', 'cluster', cluster, ...flags]);
+  const generated = await succeed(['generate', 'cluster', '--long', cluster, ...flags]);
   const apply = async (replicas: number, commands: object = {}): Promise<void> => {
     const documents = parseAllDocuments(generated).map((document) => {
       const set = (path: string, value: unknown) => document.setIn(path.split('.'), document.createNode(value));

@@ -27,7 +27,7 @@ export function useLab(name: string) {
 
   /** Writes the manifest with this specification of the pool, and returns the arguments that apply it. */
   async function write(spec: object, ...others: readonly object[]): Promise<readonly string[]> {
-    const generate = ['generate', 'cluster', 'lab', '--infrastructure', 'ssh', '--worker-machine-count', '1'];
+    const generate = ['generate', 'cluster', '--long', 'lab', '--infrastructure', 'ssh', '--worker-machine-count', '1'];
     const documents = parseAllDocuments(await installed().succeed(generate));
     for (const document of documents.filter((each) => each.get('kind') === 'SSHMachineTemplate')) {
       const pool = document.getIn(['metadata', 'name']) === 'lab-md-0' ? 'lab' : 'default';

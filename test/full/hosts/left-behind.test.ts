@@ -17,7 +17,16 @@ let lab: Awaited<ReturnType<typeof startHomeLab>>;
 let [host, address] = ['', ''];
 
 async function manifest(cluster: string, ...names: readonly (keyof typeof keys)[]): Promise<readonly string[]> {
-  const generated = await installed().succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']);
+  const generated = await installed().succeed([
+    'generate',
+    'cluster',
+    '--long',
+    cluster,
+    '--infrastructure',
+    'ssh',
+    '--worker-machine-count',
+    '0',
+  ]);
   const users = names.map((name) => ({ name, sudo: 'ALL=(ALL) NOPASSWD:ALL', sshAuthorizedKeys: [keys[name].publicKey] }));
   return lab.write(generated, { [`${kubeadmSpec}.users`]: users });
 }

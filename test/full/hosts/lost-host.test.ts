@@ -47,7 +47,7 @@ test('DNS and a Deployment get over the loss of the host that leads everything, 
   const address = lab.freeAddress(200);
   await installation.succeed(lab.importHosts);
   const flags = ['--control-plane-machine-count', '3', '--virtual-address', address, '--kubernetes-version', releaseBefore];
-  const generated = await installation.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', ...flags]);
+  const generated = await installation.succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', ...flags]);
   await installation.succeed(await lab.write(generated));
   const kubectl = await kubectlFor(installation, cluster);
   await installation.succeed(['down']);

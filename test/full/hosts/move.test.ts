@@ -30,7 +30,7 @@ const countFiles = async (host: string, folder: string): Promise<number> =>
 beforeAll(async () => {
   const lab = await startHomeLab(installed().home.root, { count: 2, label: 'move' });
   await slipway(...lab.importHosts);
-  const generated = await slipway('generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1');
+  const generated = await slipway('generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1');
   apply = await lab.write(generated, { 'BackupSchedule spec.paused': false, 'BackupSchedule spec.schedule': '* * * * *' });
   await slipway(...apply);
   const machines = await getMachines(installed(), cluster);

@@ -16,7 +16,16 @@ const machineNames = async () => (await getMachines(installed(), cluster)).map((
 beforeAll(async () => {
   lab = await startHomeLab(installed().home.root, { count: 3, label: 'spare' });
   await slipway(...lab.importHosts);
-  const generated = await slipway('generate', 'cluster', cluster, '--infrastructure', 'ssh', '--virtual-address', lab.freeAddress(200));
+  const generated = await slipway(
+    'generate',
+    'cluster',
+    '--long',
+    cluster,
+    '--infrastructure',
+    'ssh',
+    '--virtual-address',
+    lab.freeAddress(200),
+  );
   await slipway(...(await lab.write(generated)));
 });
 afterAll(() => lab[Symbol.asyncDispose]());

@@ -47,7 +47,7 @@ test("a cluster runs behind firewalld after host check's remedies, on Debian 13 
 
   await writeFile(
     manifest,
-    await installation.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']),
+    await installation.succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']),
   );
   expect((await installation.run(['apply', '-f', manifest, '--yes'])).stderr).toContain('firewalld trusts no Pod network');
   await onAll(trustPods);

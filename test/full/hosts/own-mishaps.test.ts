@@ -44,6 +44,7 @@ test(
     const generated = await installation.succeed([
       'generate',
       'cluster',
+      '--long',
       cluster,
       '--infrastructure',
       'ssh',

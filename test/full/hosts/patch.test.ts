@@ -34,7 +34,7 @@ test('an OS patch updates and reboots the only control plane, and does not drain
   }
   await writeFile(
     manifest,
-    await installation.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']),
+    await installation.succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']),
   );
   const [repository] = await Promise.all([
     startPackageRepository({ network: lent.network, packages: ['containerd', 'runc'], change: asUpdates }),

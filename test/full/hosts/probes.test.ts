@@ -39,7 +39,16 @@ test('a failing probe is not trusted until another one passes, and then reboots 
     until(text, async () => [await installation.succeed(args)].find((shown) => shown.includes(text)), { everyMs: 5_000 });
   const httpGet = { port: 8080, path: '/healthz', httpHeaders: [{ name: 'Authorization', value: 'Bearer canary' }] };
   await importPool({ httpGet });
-  const generated = await installation.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']);
+  const generated = await installation.succeed([
+    'generate',
+    'cluster',
+    '--long',
+    cluster,
+    '--infrastructure',
+    'ssh',
+    '--worker-machine-count',
+    '0',
+  ]);
   const policy = {
     ...head('RemediationPolicy'),
     spec: { clusterName: cluster, rules: [{ signal: 'LivenessProbeFailed', action: 'restart' }] },

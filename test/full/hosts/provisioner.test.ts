@@ -48,7 +48,7 @@ test('all machines of a cluster are created on demand by a provisioner, and none
   const cluster = installation.clusterName('own');
   const [manifest, podsFile] = [join(home.root, 'own.yaml'), join(home.root, 'pods.yaml')];
   const hosts = async () => hostList.parse(JSON.parse(await succeed(['host', 'list', '-o', 'json']))).items;
-  const generated = await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']);
+  const generated = await succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']);
   await writeFile(manifest, withProvisioner(generated, cluster, await createProvisioner(home.root)));
 
   await succeed(['apply', '-f', manifest, '--yes', '--detach']);

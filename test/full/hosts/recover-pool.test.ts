@@ -22,7 +22,7 @@ const listHosts = async ({ succeed }: Installation) => hostList.parse(JSON.parse
 
 /** Writes the manifest of one control plane and two workers from a provisioner. The control plane's address is the endpoint. */
 async function writeManifest({ succeed, home }: Installation, cluster: string): Promise<string> {
-  const generated = await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '2']);
+  const generated = await succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '2']);
   const documents = parseAllDocuments(generated).map((document) => {
     if (document.get('kind') === 'SSHMachineTemplate') document.setIn(['spec', 'template', 'spec'], document.createNode({ pool: 'cloud' }));
     return String(document);

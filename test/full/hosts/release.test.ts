@@ -67,7 +67,7 @@ test('a release survives a killed worker, restarts nothing, and forgets keys and
   await addHost(0);
   await writeFile(
     file('lab.yaml'),
-    await succeed(['generate', 'cluster', 'lab', '--infrastructure', 'ssh', '--worker-machine-count', '0']),
+    await succeed(['generate', 'cluster', '--long', 'lab', '--infrastructure', 'ssh', '--worker-machine-count', '0']),
   );
   await succeed(['apply', '-f', file('lab.yaml'), '--yes']);
   expect(await listPublicPaths(plane)).toEqual(healthAndVersion);

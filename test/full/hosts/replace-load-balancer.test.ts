@@ -47,7 +47,7 @@ TOKEN=canary-of-the-cloud exec '${cloud.command}' "$@" <<<"$request"`;
       spec: { provisioner: { ...cloud, command, env: [], idleTimeout: '0s', maxMachines } },
     });
   const documents = parseAllDocuments(
-    await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']),
+    await succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']),
   );
   for (const document of documents) {
     if (document.get('kind') === 'SSHMachineTemplate') document.setIn(['spec', 'template', 'spec'], document.createNode({ pool: 'cloud' }));

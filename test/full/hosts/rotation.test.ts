@@ -73,7 +73,7 @@ function apiClient(image: string) {
 beforeAll(async () => {
   lab = await startHomeLab(installed().home.root, { count: 3, label: 'rotation' });
   await installed().succeed(lab.importHosts);
-  generated = await installed().succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh']);
+  generated = await installed().succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh']);
   await installed().succeed(await write());
   [kubectl, machines] = [await kubectlFor(installed(), cluster), await listMachines()];
   const image = await kubectl('-n', 'kube-system', 'get', 'daemonset/kube-proxy', '-o', 'jsonpath={..image}');

@@ -58,7 +58,11 @@ async function write(runtime: object, version = releaseBefore): Promise<readonly
         },
       }),
     };
-    const [, , file = ''] = await lab.write(await installed().succeed(['generate', 'cluster', name, ...flags]), edits, safeguards);
+    const [, , file = ''] = await lab.write(
+      await installed().succeed(['generate', 'cluster', '--long', name, ...flags]),
+      edits,
+      safeguards,
+    );
     await rename(file, join(folder, `${name}.yaml`));
   }
   const waves = [{ name: 'staging', clusterSelector: { matchLabels: { stage: staging } } }, { name: 'production' }];

@@ -86,7 +86,7 @@ test("creating a cluster on SSH hosts shows apt's last error lines if apt fails,
   const rules = ['ReadonlyFilesystem', 'Flapping'].map((signal) => ({ signal, action: 'ignore' }));
   const spec = { clusterName: cluster, nodeProblemDetector: {}, rules };
   const policy = { apiVersion: 'slipway.dev/v1alpha1', kind: 'RemediationPolicy', metadata: { name: cluster }, spec };
-  const generated = await slipway('generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1');
+  const generated = await slipway('generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1');
   await writeFile(pathOf('lab.yaml'), `${generated}---\n${stringify(policy)}`);
   const { stdout: plan } = await installed().run(['plan', '-f', pathOf('lab.yaml')]);
   expect(plan).toContain('would be created');

@@ -46,7 +46,16 @@ const auditing = (level: string): Edits => ({
 beforeAll(async () => {
   lab = await startHomeLab(installed().home.root, { count: 2, label: 'settings' });
   await installed().succeed(lab.importHosts);
-  generated = await installed().succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']);
+  generated = await installed().succeed([
+    'generate',
+    'cluster',
+    '--long',
+    cluster,
+    '--infrastructure',
+    'ssh',
+    '--worker-machine-count',
+    '1',
+  ]);
 });
 afterAll(() => lab[Symbol.asyncDispose]());
 

@@ -70,7 +70,7 @@ async function applyObjects(...items: readonly object[]): Promise<void> {
 beforeAll(async () => {
   lab = await startHomeLab(installed().home.root, { count: 3, label: 'true-plans' });
   await installed().succeed(lab.importHosts);
-  generated = await installed().succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh']);
+  generated = await installed().succeed(['generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh']);
   await apply(heldAt(lab.freeAddress(200)));
   kubectl = await kubectlFor(installed(), cluster);
   await kubectl('--namespace', 'kube-system', 'rollout', 'status', 'deployment/coredns');

@@ -96,7 +96,7 @@ iptables -A INPUT -s ${inside(1)} -j DROP`,
   // The second cluster has a private endpoint, and kubectl takes the other advised way.
   const other = installation.clusterName('private');
   const documents = parseAllDocuments(
-    await installation.succeed(['generate', 'cluster', other, '--infrastructure', 'ssh', '--worker-machine-count', '0']),
+    await installation.succeed(['generate', 'cluster', '--long', other, '--infrastructure', 'ssh', '--worker-machine-count', '0']),
   );
   const spec = { controlPlaneEndpoint: { host: inside(100) }, loadBalancer: { hosts: [second.name] } };
   documents.find((each) => each.get('kind') === 'SSHCluster')?.set('spec', spec);

@@ -30,7 +30,17 @@ test('an in-place upgrade of one control plane and one worker Node can be aborte
   const rows = lent.hosts.map(({ name, address }) => `${address},${lent.user},${name},${keyFile}\n`);
   const list = await inHome('hosts.csv', `address,user,name,key file\n${rows.join('')}`);
   await installation.succeed(['host', 'import', '-f', list, '--trust-on-first-use']);
-  const generate = ['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1', '--kubernetes-version'];
+  const generate = [
+    'generate',
+    'cluster',
+    '--long',
+    cluster,
+    '--infrastructure',
+    'ssh',
+    '--worker-machine-count',
+    '1',
+    '--kubernetes-version',
+  ];
   // A scheduled backup could be newer than the upgrade's, from which this test recovers.
   const unscheduled = async (version: string) =>
     (await installation.succeed([...generate, version])).replace(/^ +(?=schedule:)/m, '$&paused: true\n$&');

@@ -50,7 +50,7 @@ beforeAll(async () => {
   }
   await writeFile(
     pathOf('lab.yaml'),
-    await slipway('generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '2'),
+    await slipway('generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '2'),
   );
   await slipway('apply', '-f', pathOf('lab.yaml'), '--yes');
   kubectl = await kubectlFor(installed(), cluster);

@@ -37,7 +37,7 @@ const addressOf = (last: number): string => subnet.replace('0/24', String(last))
 
 /** Writes the manifest, and returns the flags that name it. */
 async function write(safeguards?: object): Promise<readonly string[]> {
-  const generated = await slipway('generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '2');
+  const generated = await slipway('generate', 'cluster', '--long', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '2');
   const head = { apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterSafeguards', metadata: { name: cluster } };
   const added = safeguards && `---\n${stringify({ ...head, spec: { clusterName: cluster, ...safeguards } })}`;
   await writeFile(pathOf('lab.yaml'), `${generated}${added ?? ''}`);

@@ -5,9 +5,6 @@ metadata:
   namespace: default
 spec:
   clusterNetwork:
-    pods:
-      cidrBlocks:
-      - 192.168.0.0/16
     serviceDomain: cluster.local
     services:
       cidrBlocks:

@@ -75,13 +75,7 @@ kind: KubeadmConfigTemplate
 metadata:
   name: lab-md-0
 spec:
-  template:
-    spec:
-      joinConfiguration:
-        nodeRegistration:
-          kubeletExtraArgs:
-            - name: node-labels
-              value: disk=ssd
+  template: {}
 ---
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: MachineDeployment
@@ -92,6 +86,9 @@ spec:
   replicas: 2
   selector: {}
   template:
+    metadata:
+      labels:
+        disk: ssd
     spec:
       clusterName: lab
       version: v1.34.4

@@ -28,7 +28,7 @@ clusterName: demo
 kubernetesVersion: v1.34.4
 controlPlaneEndpoint: 172.30.4.2:6443
 networking:
-  podSubnet: 192.168.0.0/16
+  podSubnet: 10.244.0.0/16
   serviceSubnet: 10.128.0.0/12
   dnsDomain: cluster.local
 apiServer:
@@ -71,7 +71,7 @@ rotateCertificates: true
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
 mode: iptables
-clusterCIDR: 192.168.0.0/16
+clusterCIDR: 10.244.0.0/16
 oomScoreAdj: 0
 conntrack:
   maxPerCore: 0

@@ -13,7 +13,7 @@ clusterName: demo
 kubernetesVersion: v1.35.0
 controlPlaneEndpoint: 172.30.4.2:6443
 networking:
-  podSubnet: 192.168.0.0/16
+  podSubnet: 10.244.0.0/16
   serviceSubnet: 10.128.0.0/12
   dnsDomain: cluster.local
 apiServer:

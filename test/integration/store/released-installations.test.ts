@@ -97,11 +97,13 @@ test.for([
   expect(backups).not.toEqual([]);
   for (const backup of backups) expect(withOtherSettings(specificationToRestore(backup), backup.manifest.machines)).toEqual([]);
 
-  const changes = members.flatMap(({ change, manifest }) => (change === undefined ? [] : [{ ...change, manifest }]));
+  const changes = members.flatMap(({ change, manifest, identity: { name } }) =>
+    change === undefined ? [] : [{ ...change, manifest, name }],
+  );
   expect(changes).toHaveLength(waiting);
   for (const change of changes) {
     const hash = canonicalHash(change.desired);
-    const seenSpecification = specificationHash(clusters.find(({ identity }) => identity.name === change.desired.name)?.desired);
+    const seenSpecification = specificationHash(clusters.find(({ identity }) => identity.name === change.name)?.desired);
     expect(change).toMatchObject({ hash, manifest: hash, seenSpecification });
   }
 });

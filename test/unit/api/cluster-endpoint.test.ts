@@ -26,7 +26,7 @@ describe.each([
     [{ ...endpoint, host: '192.0.2.11' }, { controlPlaneEndpoint: endpoint }, /host: .*differs .* SSHCluster, 192\.0\.2\.10/],
     [{ ...endpoint, port: 443 }, { controlPlaneEndpoint: endpoint }, /port: .*differs .* SSHCluster, 8443/],
     [{ host: 'api.example.com' }, { loadBalancer }, / Cluster\/demo: .*must be an IPv4 address/],
-    [{ host: '192.168.1.10' }, {}, /inside the network of Pods/],
+    [{ host: '10.244.1.10' }, {}, /inside the network of Pods/],
   ] as const)('is refused as %j beside the SSHCluster %j', ([value, spec, problem]) => {
     expect(problemsOf(write(onCluster(value), hosts(spec)))).toEqual([expect.stringMatching(problem)]);
   });

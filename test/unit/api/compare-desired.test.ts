@@ -137,7 +137,12 @@ describe('comparing two specifications of a cluster', () => {
     if (first === undefined) throw new Error('The full manifest has a MachineDeployment');
     const two: DesiredCluster = { ...cluster, machineDeployments: [{ ...first, name: 'a' }, first] };
     expect(compareDesired(two, { ...two, machineDeployments: two.machineDeployments.toReversed() })).toEqual([]);
-    const size = { replicas: 4, version: 'v1.33.13' };
+    const size = {
+      replicas: 4,
+      version: 'v1.33.13',
+      labels: first.machineMetadata.labels,
+      taints: expect.arrayContaining(['example.com/drop:NoExecute']),
+    };
     expect(changesBetween(cluster, two)).toEqual([{ field: 'MachineDeployment/a', from: undefined, to: size, effect: 'machines' }]);
     expect(changesBetween(two, cluster)).toEqual([{ field: 'MachineDeployment/a', from: size, to: undefined, effect: 'machines' }]);
   });

@@ -63,7 +63,7 @@ test('logins are secrets, and a change of them replaces no Machine', () => {
 test("NO_PROXY has the cluster's networks, domain, endpoint and Machines", () => {
   const own = listOwnPlaces(clusterWith({}).network, { loadBalancerAddress: 'api.example' }, [{ address: '10.0.0.5' }]);
   expect(proxyVariables({ url, noProxy: ['.example.com'] }, undefined, own)['NO_PROXY']).toBe(
-    'localhost,127.0.0.1,192.168.0.0/16,10.96.0.0/12,.svc,.cluster.local,api.example,10.0.0.5,.example.com',
+    'localhost,127.0.0.1,10.244.0.0/16,10.96.0.0/12,.svc,.cluster.local,api.example,10.0.0.5,.example.com',
   );
 });
 

@@ -84,9 +84,9 @@ describe('kinds and references', () => {
   });
 });
 
-/** Returns the cluster without its `replicasLeftOut` flags, which only record that the manifest omitted `replicas`. */
+/** Returns the cluster without the flags that only record what the manifest left out. */
 const withoutMarks = (cluster: DesiredCluster): unknown =>
-  JSON.parse(JSON.stringify(cluster, (key, value: unknown) => (key === 'replicasLeftOut' ? undefined : value)));
+  JSON.parse(JSON.stringify(cluster, (key, value: unknown) => (key.endsWith('LeftOut') ? undefined : value)));
 
 describe('defaults and limits of manifest fields', () => {
   test.for(EXAMPLES.defaults)('in a %s, the default of %s is %j', ([kind, field, value]) => {

@@ -77,7 +77,7 @@ const podNetworkFor = (controlPlaneMachineCount: number, workerMachineCount: num
 
 test('the Pod network of a generated manifest has room for a thousand Machines', () => {
   expect(podNetworkFor(3, 997)).toBe('10.244.0.0/14');
-  expect(podNetworkFor(1, 254)).toBe('192.168.0.0/16');
+  expect(podNetworkFor(1, 254)).toBe('10.244.0.0/16');
 });
 
 const refusalOf = (options: Partial<GenerateOptions>): InvalidGenerateOptionsError => {

@@ -244,7 +244,7 @@ describe('an OpenStack manifest is refused', () => {
       { cluster: { identityRef: { ...identityRef, cloudName: 'b' } } },
       /has no cloud "b"; .*"openstack"/,
     ],
-    ["with a subnet inside the Pods' network", { cluster: { managedSubnets: [{ cidr: '192.168.7.0/24' }] } }, /inside the network of Pods/],
+    ["with a subnet inside the Pods' network", { cluster: { managedSubnets: [{ cidr: '10.244.7.0/24' }] } }, /inside the network of Pods/],
     [
       "with an SSHHostPool that is named like the cluster's pool but has no provisioner",
       { pool: { hosts: [] } },

@@ -63,7 +63,8 @@ describe('manifest fields that are left out', () => {
     expect(cluster.controlPlane.replicas).toBe(1);
     expect(cluster.machineDeployments.map(({ replicas }) => replicas)).toEqual([1]);
     expect(cluster.network).toEqual({
-      podCIDR: '192.168.0.0/16',
+      podCIDR: '10.244.0.0/16',
+      podCIDRLeftOut: true,
       serviceCIDR: '10.96.0.0/12',
       serviceDomain: 'cluster.local',
       apiServerPort: 6443,

@@ -57,14 +57,14 @@ test.each<[string, Cloud, readonly Setting[]]>([
 const labelled = (labels: object) => set('MachineDeployment', 'spec.template.metadata', { labels });
 
 test.each<[string, readonly Setting[], number]>([
-  ['that has no effect', [labelled({ workload: 'batch' })], 1],
-  ['that reaches the Node', [labelled({ 'node.cluster.x-k8s.io/workload': 'batch' })], 0],
+  ['that has no effect', [labelled({ 'kubernetes.io/workload': 'batch' })], 1],
+  ['that reaches the Node', [labelled({ workload: 'batch' })], 0],
   [
     'that a selector uses',
-    [labelled({ workload: 'batch' }), set('MachineDeployment', 'spec.selector', { matchLabels: { workload: 'batch' } })],
+    [labelled({ 'k8s.io/workload': 'batch' }), set('MachineDeployment', 'spec.selector', { matchLabels: { 'k8s.io/workload': 'batch' } })],
     0,
   ],
 ])("warns of a template's label only if it is idle: one %s", (_what, settings, count) => {
   const { warnings } = parseGoodFields(makeManifest(...settings));
-  expect(warnings.filter((warning) => warning.includes('node.cluster.x-k8s.io/workload'))).toHaveLength(count);
+  expect(warnings.filter((warning) => warning.includes('the Node does not get this label'))).toHaveLength(count);
 });

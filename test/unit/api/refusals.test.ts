@@ -166,9 +166,9 @@ describe('refusals are true for each provider', () => {
   });
 
   test("a host in the Pod network is refused only if the cluster's machines are hosts", () => {
-    const pool = document('SSHHostPool', 'home', { spec: { hosts: [{ address: '192.168.1.5' }] } });
+    const pool = document('SSHHostPool', 'home', { spec: { hosts: [{ address: '10.244.1.5' }] } });
     const messages = ALL.map((provider) => problemsIn(parseFields([...manifestFor(provider), pool])).map(({ message }) => message));
-    expect(messages).toEqual([[], [], [expect.stringContaining('192.168.1.5, which machines use, is inside the network of Pods')], []]);
+    expect(messages).toEqual([[], [], [expect.stringContaining('10.244.1.5, which machines use, is inside the network of Pods')], []]);
   });
 
   test('the refusal to move a simulated cluster to hosts does not call them Docker', () => {

@@ -114,8 +114,8 @@ test.for<readonly [string, readonly Setting[], RegExp]>([
   ['an endpoint without a host', [cluster({ controlPlaneEndpoint: { port: 6443 } })], /controlPlaneEndpoint\.host: Required value/],
   [
     'an endpoint inside the Pod network',
-    [cluster({ controlPlaneEndpoint: { host: '192.168.1.10' } })],
-    /Cluster\/demo: spec\.clusterNetwork\.pods\.cidrBlocks\[0\]: .*192\.168\.1\.10, which machines use, is inside the network of Pods 192\.168\.0\.0\/16.*; use a network that no machine is in/,
+    [cluster({ controlPlaneEndpoint: { host: '10.244.1.10' } })],
+    /Cluster\/demo: spec\.clusterNetwork\.pods\.cidrBlocks\[0\]: .*10\.244\.1\.10, which machines use, is inside the network of Pods 10\.244\.0\.0\/16.*; use a network that no machine is in/,
   ],
   ['an IPv6 endpoint', [cluster({ controlPlaneEndpoint: { host: 'fd00::1' } })], /is neither an IPv4 address nor a DNS name/],
   [

@@ -95,17 +95,19 @@ describe('labels', () => {
     expect(checkNodeLabels(list) === undefined).toBe(isTaken);
   });
 
-  test('only labels with certain domains are copied from a Machine to its Node', () => {
+  test("a Machine's labels reach its Node, except those of Kubernetes, Cluster API and Slipway", () => {
     const synced = {
       'node-role.kubernetes.io/worker': '',
       'node-restriction.kubernetes.io/a': '1',
       'team.node-restriction.kubernetes.io/a': '2',
       'node.cluster.x-k8s.io/pool': 'x',
       'a.node.cluster.x-k8s.io/pool': 'y',
-    };
-    const others = {
       'example.com/a': 'b',
       a: 'b',
+    };
+    const others = {
+      'kubernetes.io/hostname': 'b',
+      'slipway.dev/a': 'b',
       'x.node-role.kubernetes.io/worker': '',
       'mynode.cluster.x-k8s.io/a': 'b',
     };

@@ -69,8 +69,7 @@ test('the CLI lists backups with the facts needed to choose one', () => {
     keyId: '0123456789abcdef',
     bytes: 1_300_000,
   } as const;
-  const table = (listed: ListedBackup, wide = false): string =>
-    renderBackups({ backups: [listed] }, wide, now);
+  const table = (listed: ListedBackup, wide = false): string => renderBackups({ backups: [listed] }, wide, now);
   expect(table(backup)).toBe(
     'ID                       AGE   ORIGIN      KUBERNETES   REVISION   SIZE     STATE\n20261121-144055-x7k2p9   90s   scheduled   v1.34.4      1234       1.3 MB   complete\n',
   );

@@ -112,7 +112,7 @@ describe('slipway help', () => {
 describe('slipway generate', () => {
   it('slipway generate prints a valid manifest', async () => {
     const counts = ['--control-plane-machine-count', '3', '--worker-machine-count', '2', '--kubernetes-version', 'v1.34.4'];
-    const { code, stdout, stderr } = await slipway(['generate', 'cluster', 'demo', ...counts]);
+    const { code, stdout, stderr } = await slipway(['generate', 'cluster', 'demo', '--long', ...counts]);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     const result = parseManifest(stdout);
     expect(result.ok && [result.cluster.controlPlane.replicas, result.cluster.machineDeployments[0]?.replicas]).toEqual([3, 2]);
@@ -120,7 +120,7 @@ describe('slipway generate', () => {
 
   it('slipway generate prints a manifest for SSH hosts', async () => {
     const flags = ['--infrastructure', 'ssh', '--control-plane-endpoint', 'api.example.com:8443', '--control-plane-machine-count', '3'];
-    const { code, stdout, stderr } = await slipway(['generate', 'cluster', 'demo', ...flags]);
+    const { code, stdout, stderr } = await slipway(['generate', 'cluster', 'demo', '--long', ...flags]);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     const result = parseManifest(stdout);
     expect(result.ok && result.cluster).toMatchObject({

@@ -5,7 +5,7 @@ import { verbs } from '../../../cli/verbs.ts';
 
 /** Matches the CLI commands that need no --reason, because they only read or send nothing to Temporal. */
 const withoutChange =
-  /^(setup|up|ui|down|move|status|plan|generate|describe|watch|history|logs|autoscaler|store|user|support-bundle|codec-server|demo|completion|version)\b| (list|describe|status|history|verify|drill|close|audit-log)$/;
+  /^(setup|up|ui|down|move|status|plan|validate|generate|describe|watch|history|logs|autoscaler|store|user|support-bundle|codec-server|demo|completion|version)\b| (list|describe|status|history|verify|drill|close|audit-log)$/;
 
 function withoutReason(command: Command, path: string): readonly string[] {
   if (command.commands.length > 0) return command.commands.flatMap((below) => withoutReason(below, `${path} ${below.name()}`));

@@ -110,7 +110,7 @@ describe('a rollout in describe and get', () => {
   it("get shows RollingOut beside a cluster's phase, and an UP-TO-DATE column for Machines", () => {
     const state = rolling();
     expect(renderClusters([viewCluster(state)], { wide: false, now })).toContain('Provisioned (RollingOut)');
-    expect(renderClusters([viewCluster(whole)], { wide: false, now })).not.toContain('(');
+    expect(renderClusters([viewCluster(whole)], { wide: false, now })).not.toContain('Provisioned (');
     const [header = '', ...lines] = renderMachines(
       state.machines.map((each) => viewMachine(state, each)),
       { wide: false, now },

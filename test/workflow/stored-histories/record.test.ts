@@ -160,10 +160,10 @@ async function orderHost(world: SimulatedWorld, name: string): Promise<void> {
 async function rollOutFleet(_world: SimulatedWorld, fleet: string): Promise<void> {
   const [session, names] = [sessionOf(env()), ['early', 'late']];
   const admitted = await ask('admitClusters', { manifests: names.map((name) => simulatedDesired(name, 1, 0)) });
-  const members = admitted.map(({ desired, placement }) => ({
-    identity: { ...placement, name: desired.name },
+  const members = admitted.map(({ name, placement, stored }) => ({
+    identity: { ...placement, name },
     manifest: '',
-    change: { desired, hash: '' },
+    change: { desired: stored, hash: '' },
   }));
   const waves = names.map((name) => ({ name, clusters: [name], maxConcurrency: 1, soakMs: 1, approval: name === 'late' }));
   await sendToFleet(session, fleet, 'apply', { actor, onFailure: 'block', fleet: { name: fleet, waves }, members });

@@ -20,7 +20,7 @@ describe('shell completion from the command tree', () => {
     ]);
   });
 
-  const kinds = ['clusters', 'machines', 'operations', 'kubeconfig'];
+  const kinds = ['clusters', 'machinedeployments', 'machines', 'operations', 'hosts', 'backups', 'kubeconfig', 'manifest'];
   const formats = ['table', 'wide', 'json', 'yaml', 'name'];
   it.each([
     ['get ', kinds],

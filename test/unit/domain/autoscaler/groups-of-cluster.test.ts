@@ -118,6 +118,7 @@ describe("the autoscaler's node groups of a cluster", () => {
       nodeRegistration: { kubeletExtraArgs: { 'node-labels': 'disk=ssd,rack=7' }, ignorePreflightErrors: [] },
     });
     expect(groupsOfCluster(state, { architecture: 'arm64' }).nodeGroups[0]?.manifest.labels).toEqual({
+      team: 'a',
       'kubernetes.io/os': 'linux',
       'kubernetes.io/arch': 'arm64',
       'topology.kubernetes.io/zone': 'north',

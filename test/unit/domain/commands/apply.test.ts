@@ -93,7 +93,7 @@ describe('fields that a command has changed since the last apply', () => {
     const decision = applying(scaled, desired(1, 2));
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
     expect(decision.reasons).toEqual([
-      'MachineDeployment/demo-md-0.spec.replicas: 5 → 2: bob@desk set 5 since the last apply (demo-scale-2); --force overrides that',
+      'MachineDeployment/demo-md-0.spec.replicas: 5 → 2: bob@desk set 5 since the last apply (demo-scale-2). Write that into the manifest to keep it; --force overrides it',
     ]);
     expect(accepted(applying(scaled, desired(1, 2), { force: true }))).not.toHaveProperty('overrides');
   });

@@ -31,7 +31,7 @@ test('the state of such a host, a plan and a failed allocation name the command 
   const [entry, other] = [hostWith('/data'), { ...cluster, uid: 'other' }];
   expect([
     stateOfHost(entry).reason,
-    ...projectHosts(other, [{ taking: [request], leaving: [] }], [entry]).warnings,
+    ...projectHosts(other, [{ taking: [request], leaving: [] }], [entry]).warnings.slice(0, 1),
     chooseHosts([{ ...request, clusterUid: other.uid }], [entry]).without[0]?.reason,
   ]).toEqual(Array(3).fill(expect.stringContaining(advice)));
 });

@@ -8,13 +8,13 @@ const propagated = {
   'zone.node-restriction.kubernetes.io/x': 'b',
   'node.cluster.x-k8s.io/pool': 'c',
   'gpu.node.cluster.x-k8s.io/kind': 'd',
+  'example.com/team': 'e',
 };
 
 const labels = {
   ...propagated,
-  'example.com/team': 'not propagated',
   'xnode-restriction.kubernetes.io/evil': 'not propagated',
-  'node-role.kubernetes.io.example.com/x': 'not propagated',
+  'cluster.x-k8s.io/cluster-name': 'not propagated',
 };
 
 const annotations = { 'node.cluster.x-k8s.io/rack': 'r7', 'x.node.cluster.x-k8s.io/a': 'b', 'example.com/note': 'not propagated' };
@@ -31,7 +31,7 @@ const cluster = {
   machineDeployments: plain.machineDeployments.map((deployment) => ({ ...deployment, machineMetadata: { labels, annotations }, taints })),
 };
 
-test("a Node gets its template's labels and annotations by Cluster API's rules, and annotations that name its cluster and Machine", () => {
+test("a Node gets its template's labels and annotations, and annotations that name its cluster and Machine", () => {
   expect(nodeMetadata(cluster, machine('w-1'))).toEqual({
     labels: propagated,
     annotations: {

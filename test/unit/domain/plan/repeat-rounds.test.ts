@@ -11,6 +11,7 @@ import { factsOf, from, onHosts, to } from '../rollout/support/on-hosts.ts';
 import { madeFrom, rollTo, withVersion } from '../rollout/support/rolling.ts';
 import { machine } from '../support/clusters.ts';
 import { newestOperation } from '../support/newest-operation.ts';
+import type { DeploymentRollout } from '../../../../api/rollout-settings.ts';
 
 type Pool = Pick<DesiredMachineDeployment, 'replicas' | 'rollout' | 'deletePolicy'> & { readonly isInPlace: boolean };
 
@@ -27,7 +28,13 @@ function upgrading(pools: readonly Pool[]): ClusterState {
   );
   const workers = machineDeployments.flatMap(({ name: owner, replicas, infrastructure }) =>
     Array.from({ length: replicas }, (_, index) =>
-      machine(`${owner}-${index}`, 'Running', { owner, infrastructure, namedByTemplate: true, uid: String((index * 7919) % 1009), createdAt: index % 5 }),
+      machine(`${owner}-${index}`, 'Running', {
+        owner,
+        infrastructure,
+        namedByTemplate: true,
+        uid: String((index * 7919) % 1009),
+        createdAt: index % 5,
+      }),
     ),
   );
   const desired = { ...state.desired, machineDeployments };
@@ -50,8 +57,14 @@ const pool = fc.record(
     replicas: fc.integer({ min: 0, max: 28 }),
     isInPlace: fc.boolean(),
     deletePolicy: fc.constantFrom('Newest', 'Oldest'),
-    rollout: fc.constantFrom(
-      ...[{}, { maxSurge: 0, maxUnavailable: 1 }, { maxSurge: 2 }, { maxSurge: 1, maxUnavailable: 1 }, { maxSurge: '10%', maxUnavailable: 2 }],
+    rollout: fc.constantFrom<DeploymentRollout>(
+      ...[
+        {},
+        { maxSurge: 0, maxUnavailable: 1 },
+        { maxSurge: 2 },
+        { maxSurge: 1, maxUnavailable: 1 },
+        { maxSurge: '10%' as const, maxUnavailable: 2 },
+      ],
     ),
   } satisfies { [Field in keyof Pool]: fc.Arbitrary<Pool[Field]> },
   { requiredKeys: ['replicas', 'isInPlace', 'rollout'] },
@@ -69,12 +82,14 @@ test('a plan with repeated rounds is the one that the planner makes alone', asyn
       ...(is(each.name, 'own host') && { runsSlipway: true as const }),
     }));
     const [state, healthy] = [{ ...plain, machines }, factsOf(plain, 10)];
-    const nodes = mapObserved(healthy.nodes, (all) => all.map((node) => (is(node.name, 'not ready') ? { ...node, ready: 'False' as const } : node)));
+    const nodes = mapObserved(healthy.nodes, (all) =>
+      all.map((node) => (is(node.name, 'not ready') ? { ...node, ready: 'False' as const } : node)),
+    );
     const { plan, predicted } = project(state, { ...healthy, nodes });
     expect(plan).toEqual(projectSteps(state, newestOperation(state).id, { ...healthy, nodes }, () => []));
     repeated += predicted;
   });
-  await fc.assert(property, { seed: 136, numRuns: Number(process.env['RUNS'] ?? 30) });
+  await fc.assert(property, { seed: 136, numRuns: 30 });
   expect(repeated).toBeGreaterThan(100);
 });
 

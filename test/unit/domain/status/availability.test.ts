@@ -15,7 +15,11 @@ const healthy = wholeCluster(3, 1, 'v1.36.8');
 const withHealth = (health: Partial<ControlPlaneHealth>): ClusterState => ({ ...healthy, health: { lost: [], ...health } });
 const stopped = (...names: readonly string[]) => withHealth({ lost: names.map((name) => ({ name, state: 'stopped', since: now })) });
 const withoutQuorum = withHealth({ quorumLost: { message: 'etcd has lost its majority', since: now } });
-const cells = (table: string) => table.split('\n').slice(1, -1).map((line) => line.split(/ {3,}/));
+const cells = (table: string) =>
+  table
+    .split('\n')
+    .slice(1, -1)
+    .map((line) => line.split(/ {3,}/));
 const listed = (state: ClusterState, at = now) => cells(renderClusters([viewCluster(state)], { wide: false, now: at }))[0]?.slice(2, 6);
 
 describe('the lists', () => {
@@ -25,7 +29,13 @@ describe('the lists', () => {
     ['two stopped control planes', stopped('cp-1', 'cp-2'), 'False (QuorumLost)', '0/3', '?/1'],
     ['a lost majority', withoutQuorum, 'False (QuorumLost)', '0/3', '?/1'],
     ['a silent API server', withHealth({ unseen: 'refused', apiSilentSince: now }), 'False (APIServerDown)', '0/3', '?/1'],
-    ['a Node that is not Ready', withHealth({ nodes: [{ machine: 'w-1', signal: 'Ready=False', message: '', since: now }] }), 'True', '3/3', '0/1'],
+    [
+      'a Node that is not Ready',
+      withHealth({ nodes: [{ machine: 'w-1', signal: 'Ready=False', message: '', since: now }] }),
+      'True',
+      '3/3',
+      '0/1',
+    ],
   ] as const)('show %s', ([, state, available, controlPlanes, workers]) => {
     expect(listed(state)).toEqual([available, 'v1.36.8', controlPlanes, workers]);
   });
@@ -66,6 +76,8 @@ test('an outage is one item of the history, from its beginning to its end, altho
   const outages = (...states: readonly ClusterState[]) =>
     assembleHistory({ name: 'demo', journal: states.flatMap((state) => journalOf(state)) }).filter(({ kind }) => kind === 'outage');
   expect(outages(began)).toMatchObject([{ startedAt: now, outcome: 'running' }]);
-  expect(outages(began, later, ended)).toMatchObject([{ startedAt: now, endedAt: now + 90, reason: 'QuorumLost: etcd has lost its majority' }]);
+  expect(outages(began, later, ended)).toMatchObject([
+    { startedAt: now, endedAt: now + 90, reason: 'QuorumLost: etcd has lost its majority' },
+  ]);
   expect(recordOutage(ended, now + 100)).toBe(ended);
 });

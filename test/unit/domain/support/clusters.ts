@@ -23,8 +23,10 @@ const small = parseManifest(
 export function desired(controlPlanes = 1, workers = 1): DesiredCluster {
   if (!small.ok) throw new Error(JSON.stringify(small.problems));
   const { controlPlane, machineDeployments, ...rest } = small.cluster;
+  const { podCIDRLeftOut: _mark, ...network } = rest.network;
   return {
     ...rest,
+    network,
     controlPlane: { ...controlPlane, replicas: controlPlanes },
     machineDeployments: machineDeployments.map((deployment) => ({ ...deployment, replicas: workers })),
   };

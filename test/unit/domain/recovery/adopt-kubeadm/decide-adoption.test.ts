@@ -46,7 +46,7 @@ describe('adoption of a cluster made with kubeadm', () => {
           apiServer: { certSANs: ['api.example.com'], extraArgs: { 'audit-log-path': '/var/log/kubernetes/audit.log' } },
         },
       },
-      machineDeployments: [{ name: 'lab-md-0', replicas: 2, nodeRegistration: { kubeletExtraArgs: { 'node-labels': 'disk=ssd' } } }],
+      machineDeployments: [{ name: 'lab-md-0', replicas: 2, machineMetadata: { labels: { disk: 'ssd' } } }],
     });
   });
 

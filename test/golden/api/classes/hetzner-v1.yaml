@@ -1,0 +1,249 @@
+apiVersion: cluster.x-k8s.io/v1beta2
+kind: ClusterClass
+metadata:
+  name: hetzner-v1
+spec:
+  infrastructure:
+    templateRef:
+      apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+      kind: SSHClusterTemplate
+      name: hetzner-v1
+  controlPlane:
+    templateRef:
+      apiVersion: controlplane.cluster.x-k8s.io/v1beta2
+      kind: KubeadmControlPlaneTemplate
+      name: hetzner-v1
+    machineInfrastructure:
+      templateRef:
+        apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+        kind: SSHMachineTemplate
+        name: hetzner-v1
+  workers:
+    machineDeployments:
+      - class: worker
+        bootstrap:
+          templateRef:
+            apiVersion: bootstrap.cluster.x-k8s.io/v1beta2
+            kind: KubeadmConfigTemplate
+            name: hetzner-v1
+        infrastructure:
+          templateRef:
+            apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+            kind: SSHMachineTemplate
+            name: hetzner-v1
+  variables:
+    - name: controlPlaneRunsPods
+      schema:
+        openAPIV3Schema:
+          description: Control planes have no taint, so that Pods run on them.
+          type: boolean
+    - name: kubeletExtraArgs
+      schema:
+        openAPIV3Schema:
+          description: Flags of the kubelets, each with name and value.
+          type: array
+          items:
+            type: object
+            x-kubernetes-preserve-unknown-fields: true
+    - name: selfFencing
+      schema:
+        openAPIV3Schema:
+          description: A host that is cut off stops the Pods that must not run twice. Needs three hosts.
+          type: boolean
+          default: true
+    - name: controlPlaneEndpoint
+      schema:
+        openAPIV3Schema:
+          description: Host and port of your own load balancer for the API servers.
+          type: object
+          x-kubernetes-preserve-unknown-fields: true
+    - name: parameters
+      schema:
+        openAPIV3Schema:
+          description: Parameters of the provisioner that replace the pool's.
+          type: object
+          x-kubernetes-preserve-unknown-fields: true
+    - name: serverType
+      schema:
+        openAPIV3Schema:
+          description: A server type in place of the pool's.
+          type: string
+  patches:
+    - name: pool
+      definitions:
+        - selector:
+            apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+            kind: SSHMachineTemplate
+            matchResources:
+              controlPlane: true
+              machineDeploymentClass:
+                names:
+                  - worker
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/pool
+              valueFrom:
+                variable: builtin.cluster.name
+        - selector:
+            apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+            kind: SSHClusterTemplate
+            matchResources:
+              infrastructureCluster: true
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/loadBalancer/pool
+              valueFrom:
+                variable: builtin.cluster.name
+    - name: controlPlaneRunsPods
+      enabledIf: "{{ if .controlPlaneRunsPods }}true{{ end }}"
+      definitions:
+        - selector:
+            apiVersion: controlplane.cluster.x-k8s.io/v1beta2
+            kind: KubeadmControlPlaneTemplate
+            matchResources:
+              controlPlane: true
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/kubeadmConfigSpec/initConfiguration/nodeRegistration/taints
+              value: []
+        - selector:
+            apiVersion: controlplane.cluster.x-k8s.io/v1beta2
+            kind: KubeadmControlPlaneTemplate
+            matchResources:
+              controlPlane: true
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/kubeadmConfigSpec/joinConfiguration/nodeRegistration/taints
+              value: []
+    - name: kubeletExtraArgs
+      enabledIf: "{{ if .kubeletExtraArgs }}true{{ end }}"
+      definitions:
+        - selector:
+            apiVersion: controlplane.cluster.x-k8s.io/v1beta2
+            kind: KubeadmControlPlaneTemplate
+            matchResources:
+              controlPlane: true
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/kubeadmConfigSpec/initConfiguration/nodeRegistration/kubeletExtraArgs
+              valueFrom:
+                variable: kubeletExtraArgs
+        - selector:
+            apiVersion: controlplane.cluster.x-k8s.io/v1beta2
+            kind: KubeadmControlPlaneTemplate
+            matchResources:
+              controlPlane: true
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/kubeadmConfigSpec/joinConfiguration/nodeRegistration/kubeletExtraArgs
+              valueFrom:
+                variable: kubeletExtraArgs
+        - selector:
+            apiVersion: bootstrap.cluster.x-k8s.io/v1beta2
+            kind: KubeadmConfigTemplate
+            matchResources:
+              machineDeploymentClass:
+                names:
+                  - worker
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/joinConfiguration/nodeRegistration/kubeletExtraArgs
+              valueFrom:
+                variable: kubeletExtraArgs
+    - name: selfFencing
+      enabledIf: "{{ if .selfFencing }}true{{ end }}"
+      definitions:
+        - selector:
+            apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+            kind: SSHClusterTemplate
+            matchResources:
+              infrastructureCluster: true
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/selfFencing
+              valueFrom:
+                variable: selfFencing
+    - name: controlPlaneEndpoint
+      enabledIf: "{{ if .controlPlaneEndpoint }}true{{ end }}"
+      definitions:
+        - selector:
+            apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+            kind: SSHClusterTemplate
+            matchResources:
+              infrastructureCluster: true
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/controlPlaneEndpoint
+              valueFrom:
+                variable: controlPlaneEndpoint
+    - name: parameters
+      enabledIf: "{{ if .parameters }}true{{ end }}"
+      definitions:
+        - selector:
+            apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+            kind: SSHMachineTemplate
+            matchResources:
+              controlPlane: true
+              machineDeploymentClass:
+                names:
+                  - worker
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/parameters
+              valueFrom:
+                variable: parameters
+    - name: serverType
+      enabledIf: "{{ if .serverType }}true{{ end }}"
+      definitions:
+        - selector:
+            apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+            kind: SSHMachineTemplate
+            matchResources:
+              controlPlane: true
+              machineDeploymentClass:
+                names:
+                  - worker
+          jsonPatches:
+            - op: add
+              path: /spec/template/spec/parameters/serverType
+              valueFrom:
+                variable: serverType
+---
+apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+kind: SSHClusterTemplate
+metadata:
+  name: hetzner-v1
+spec:
+  template:
+    spec: {}
+---
+apiVersion: controlplane.cluster.x-k8s.io/v1beta2
+kind: KubeadmControlPlaneTemplate
+metadata:
+  name: hetzner-v1
+spec:
+  template:
+    spec:
+      kubeadmConfigSpec:
+        clusterConfiguration:
+          apiServer:
+            certSANs:
+              - localhost
+              - 127.0.0.1
+              - 0.0.0.0
+---
+apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
+kind: SSHMachineTemplate
+metadata:
+  name: hetzner-v1
+spec:
+  template:
+    spec: {}
+---
+apiVersion: bootstrap.cluster.x-k8s.io/v1beta2
+kind: KubeadmConfigTemplate
+metadata:
+  name: hetzner-v1
+spec:
+  template:
+    spec: {}
