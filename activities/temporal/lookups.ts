@@ -1,9 +1,10 @@
-import { ScheduleNotFoundError, WorkflowNotFoundError, type Client, type WorkflowClient } from '@temporalio/client';
+import { ScheduleNotFoundError, WorkflowFailedError, WorkflowNotFoundError, type Client, type WorkflowClient } from '@temporalio/client';
 import { optionalTsToMs } from '@temporalio/common';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { ClusterSummary } from '../../domain/status/summarize-cluster.ts';
+import { reportIn } from '../../workflows/contracts/step-failure.ts';
 
 /** Returns the result of a call about a workflow or a schedule, or undefined if Temporal does not have it. */
 export async function ifFound<T>(call: Promise<T>): Promise<T | undefined> {
@@ -53,6 +54,11 @@ export type RestingCluster = { readonly summary: ClusterSummary; readonly isHeal
 
 export type StepLookup = ReturnType<typeof createStepLookup>;
 
+function reportOrThrow(error: unknown): StepReport | undefined {
+  if (error instanceof WorkflowFailedError) return reportIn(error);
+  throw error;
+}
+
 /** Asks Temporal how a step's workflow ended, in case its report did not reach the cluster workflow. */
 export function createStepLookup(client: WorkflowClient) {
   return {
@@ -61,7 +67,7 @@ export function createStepLookup(client: WorkflowClient) {
       const handle = client.getHandle<() => Promise<StepReport>>(stepId);
       const status = (await ifFound(handle.describe()))?.status.name;
       if (status === 'RUNNING') return undefined;
-      const report = status === 'COMPLETED' ? await ifFound(handle.result()) : undefined;
+      const report = status === 'COMPLETED' || status === 'FAILED' ? await ifFound(handle.result().catch(reportOrThrow)) : undefined;
       // If Temporal only has the result of an earlier run of this step, the requested run never started and counts as cancelled.
       return report?.generation === generation ? report : { stepId, generation, outcome: { kind: 'cancelled' }, phases: [] };
     },

@@ -9,7 +9,7 @@ import type { Fields } from './generated-forms.ts';
 import { writeAddons } from './write-addons.ts';
 import { writeBootstrap, writeClusterConfiguration, writeCommand } from './write-kubeadm.ts';
 import { writePolicies } from './write-policies.ts';
-import type { WriteSecret, Written } from './written.ts';
+import { asDuration, type WriteSecret, type Written } from './written.ts';
 
 export const writeManifest = (cluster: DesiredCluster, secret: WriteSecret): string => {
   const all = [...writeMachines(cluster, secret), ...writePolicies(cluster, secret), ...writeAddons(cluster, secret)];
@@ -47,7 +47,6 @@ const withoutBlanks = (value: unknown): unknown => {
 
 const refer = (kind: Kind, name: string): Fields => ({ apiGroup: KINDS[kind].group, kind, name });
 const inSeconds = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : Math.ceil(ms / 1000));
-const asDuration = (ms: number | undefined): string | undefined => (ms === undefined ? undefined : `${ms}ms`);
 const asTime = (at: number | undefined): string | undefined => (at === undefined ? undefined : new Date(at).toISOString());
 
 const writeMachines = (cluster: DesiredCluster, secret: WriteSecret): readonly Written[] => {

@@ -5,10 +5,8 @@ import { CONTROL_PLANE_LABEL, DEPLOYMENT_LABEL } from '../machine-labels.ts';
 import type { MachineHealthCheck } from '../remediation.ts';
 import { writeSeconds } from '../validation/durations.ts';
 import type { Fields } from './generated-forms.ts';
-import type { WriteSecret, Written } from './written.ts';
+import { asDuration, type WriteSecret, type Written } from './written.ts';
 import { cores, gibibytes, ratio } from '../quantity.ts';
-
-const asDuration = (ms: number | undefined): string | undefined => (ms === undefined ? undefined : writeSeconds(ms / 1000));
 
 /** Writes the documents that say how Slipway looks after a cluster. */
 export const writePolicies = (cluster: DesiredCluster, secret: WriteSecret): readonly Written[] => {

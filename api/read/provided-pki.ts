@@ -2,6 +2,7 @@ import { createPrivateKey, createPublicKey, X509Certificate, type KeyObject } fr
 import type { PkiPurpose } from '../pki-purposes.ts';
 import { describeDateTime } from '../validation/dates.ts';
 import type { Wrong } from '../validation/wrong.ts';
+import { hasStandIn } from '../secrets/stand-in.ts';
 
 export const CERTIFICATE_KEY = 'tls.crt';
 export const PRIVATE_KEY_KEY = 'tls.key';
@@ -17,6 +18,7 @@ type Finding = Wrong & { readonly key: typeof CERTIFICATE_KEY | typeof PRIVATE_K
  * is valid. Of several certificates, only the first is checked.
  */
 export const checkKeyPair = (purpose: PkiPurpose, certificate: string, privateKey: string): Finding | undefined => {
+  if (hasStandIn(certificate + privateKey)) return undefined;
   const key = readPrivateKey(privateKey);
   if (key === undefined) {
     return {

@@ -7,6 +7,7 @@ import { checkAbsolutePath, checkFilePath, checkOwner, checkPermissions } from '
 import { checkAuthorizedKey } from '../validation/ssh-keys.ts';
 import { checkThat, conflictsWith, type Check } from '../validation/wrong.ts';
 import { addWrong, isUnset, list, object, only, text } from './fields.ts';
+import { hasStandIn } from '../secrets/stand-in.ts';
 
 const checkContent: Check<string> = (content) =>
   content.length <= LIMITS.textLength
@@ -72,7 +73,7 @@ const checkNoColon = checkThat(/^[^:]*$/, { message: 'must not contain ":"', exp
 const checkOneGroup = checkThat(/^[^,]*$/, { message: 'is not one group', expected: 'write one group, and more under groups' });
 
 export const checkPasswordHash: Check<string> = (hash) =>
-  /^\$[0-9a-z]+\$[^\s:]+$/.test(hash) && hash.length <= 256
+  (/^\$[0-9a-z]+\$[^\s:]+$/.test(hash) && hash.length <= 256) || hasStandIn(hash)
     ? undefined
     : { message: 'is not a hashed password', expected: 'write the output of "mkpasswd --method=sha-512"' };
 

@@ -9,6 +9,7 @@ import { readLogin } from '../read/repository-login.ts';
 import { NO_CA } from './helm-rules.ts';
 import { notUsed } from './warning.ts';
 import type { Wrong } from './wrong.ts';
+import { hasStandIn } from '../secrets/stand-in.ts';
 
 /** A field of a ClusterEgress that may name a Secret. `loginFor` is the host whose login it holds; undefined: it holds authorities. */
 type SecretField = { readonly path: Path; readonly loginFor?: string };
@@ -36,7 +37,8 @@ export const checkEgressRules = (resources: readonly Resource[]): readonly Manif
       const secret = name === undefined ? undefined : findResource(resources, 'Secret', name)?.manifest;
       if (secret === undefined) return [];
       if (loginFor !== undefined) return problemsAt(document, path, readLogin(secret, loginFor) === undefined ? NO_LOGIN : undefined);
-      return problemsAt(document, path, readCertificateEnd(readSecretText(secret, CA_KEY)) === undefined ? NO_CA : undefined);
+      const text = readSecretText(secret, CA_KEY);
+      return problemsAt(document, path, readCertificateEnd(text) === undefined && !hasStandIn(text) ? NO_CA : undefined);
     }),
   );
 

@@ -11,6 +11,7 @@ import { readLogin } from '../read/repository-login.ts';
 import { checkReleaseName } from '../schema/helm-chart-proxy.ts';
 import { isLabelValue, isQualifiedName } from './labels.ts';
 import { checkThat, type Check, type Wrong } from './wrong.ts';
+import { STAND_IN } from '../secrets/stand-in.ts';
 
 const isLabelList = (text: string): boolean =>
   Object.entries(readLabelList(text) ?? { '': '' }).every(([key, value]) => isQualifiedName(key) && isLabelValue(value));
@@ -54,7 +55,8 @@ export const checkHelmRules = (resources: readonly Resource[]): readonly Manifes
     const at = (path: Path, wrong: Wrong | undefined) => problemsAt(document, path, wrong);
     const [loginSecret, caSecret] = [secretOf(spec.credentials?.secret), secretOf(spec.tlsConfig?.caSecret)];
     const lacksLogin = loginSecret !== undefined && readLogin(loginSecret, spec.repoURL, spec.credentials?.key) === undefined;
-    const lacksCa = caSecret !== undefined && !readSecretText(caSecret, CA_KEY).includes('-----BEGIN CERTIFICATE-----');
+    const lacksCa =
+      caSecret !== undefined && !['-----BEGIN CERTIFICATE-----', STAND_IN].some((mark) => readSecretText(caSecret, CA_KEY).includes(mark));
     return [
       ...Object.entries(ANNOTATION_CHECKS).flatMap(([key, check]) => {
         const value = metadata.annotations?.[key];

@@ -1,5 +1,6 @@
 import { decodeBase64 } from '../read/provided-data.ts';
 import type { Check } from './wrong.ts';
+import { hasStandIn } from '../secrets/stand-in.ts';
 
 /** Returns the text of a private SSH key as OpenSSH accepts it: without byte order mark and indentation, and with Unix line ends. */
 export const normalizePrivateKey = (text: string): string =>
@@ -14,6 +15,7 @@ const MAGIC = 'openssh-key-v1\0';
 
 /** Checks a private SSH key, which may have a passphrase. Messages never quote the key. */
 export const checkPrivateKey: Check<string> = (text) => {
+  if (hasStandIn(text)) return undefined;
   const file = normalizePrivateKey(text);
   if (/^(ssh|ecdsa)-\S+ AAAA/.test(file)) {
     return { message: 'is a public key', expected: 'use the private key: the text of the file without ".pub"' };

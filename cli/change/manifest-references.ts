@@ -44,7 +44,7 @@ export function withStandIns(read: ReadReference): ReadReference {
     if (typeof value === 'string' || value.reason !== 'Required value') return value;
     if (!told.has(value.message) && !('stored' in reference)) writeWarning(printableLine(`${value.message}, so its value is not checked`));
     told.add(value.message);
-    return standInFor(path);
+    return standInFor(document, path);
   };
 }
 

@@ -7,6 +7,9 @@ export const LINK_MINUTES = 5;
 
 /** A POST with a token returns a code. A DELETE of `linksPath/CODE` returns that token, once. */
 export const linksPath = '/login/links';
+/** Temporal answers this for every valid token. */
+const checkPath = '/api/v1/namespaces';
+const picturePath = '/favicon.ico';
 
 /**
  * Exchanges the code after "#" for a token, and stores that where Temporal's Web UI looks for it. A cookie would not do, because a browser
@@ -21,10 +24,11 @@ const loginPage = `<!doctype html>
   const [, code] = /^#([\\w-]+)$/.exec(location.hash) ?? [];
   history.replaceState(null, '', '/login');
   const answer = code && (await fetch('${linksPath}/' + code, { method: 'DELETE' }));
-  if (answer?.ok) {
-    localStorage.setItem('AuthUser', JSON.stringify({ accessToken: await answer.text(), name: 'Slipway' }));
-    location.replace('/');
-  } else document.querySelector('p').hidden = false;
+  if (answer?.ok) localStorage.setItem('AuthUser', JSON.stringify({ accessToken: await answer.text(), name: 'Slipway', picture: '${picturePath}' }));
+  const { accessToken } = JSON.parse(localStorage.getItem('AuthUser')) ?? {};
+  const isLoggedIn = accessToken && (await fetch('${checkPath}', { headers: { authorization: 'Bearer ' + accessToken } })).ok;
+  if (isLoggedIn) location.replace('/');
+  else document.querySelector('p').hidden = false;
 </script>
 `;
 
@@ -38,7 +42,7 @@ export function createWebUiGate(webUi: RequestOptions, now = Date.now): Server {
 
   /** Asks Temporal first, so that a stranger can neither fill the memory nor replace a browser's token. */
   const offer = ({ headers: { authorization = '' } }: IncomingMessage, answer: ServerResponse): void => {
-    const asking = send({ ...webUi, path: '/api/v1/namespaces', headers: { authorization } }, (got) => {
+    const asking = send({ ...webUi, path: checkPath, headers: { authorization } }, (got) => {
       const { statusCode = 502 } = got.resume();
       if (statusCode !== 200) return void answer.writeHead(statusCode).end();
       const [code, ms] = [randomBytes(24).toString('base64url'), LINK_MINUTES * 60_000];

@@ -24,7 +24,7 @@ export async function explainRefusal(error: unknown): Promise<CliError | undefin
       unchanged: 'nothing was changed, and no credential was issued',
       next: [
         `ask for a token with the permission ${reader.namespace}:write`,
-        'get, describe, history, logs and watch work with this token',
+        'get, describe, history, logs, watch and plan work with this token',
       ],
       cause: error,
     });

@@ -72,11 +72,12 @@ async function runOnce<Type extends RequestType>(session: TemporalSession, reque
       }),
     );
   try {
-    const starting = isChange
-      ? start([])
-      : startUnlisted(start, (details) =>
-          session.reporter.trace(`Temporal refused the search attribute that hides this request, so the Web UI lists it: ${details}`),
-        );
+    const starting =
+      isChange || requestKinds[type] === 'listed'
+        ? start([])
+        : startUnlisted(start, (details) =>
+            session.reporter.trace(`Temporal refused the search attribute that hides this request, so the Web UI lists it: ${details}`),
+          );
     const handle = await starting.catch((error: unknown) => {
       if (!isRead(type) || !isDenied(error)) throw error;
       return startAsReader<ResultOf<Type>>(session, { type, input }, { ...attempt, session });

@@ -159,7 +159,7 @@ function viewReplicas(state: ClusterState, role: MachineRole, { name, version, r
   return { name, version, runningVersions: runningVersions(machines), replicas, running, available };
 }
 
-function viewVersions(machines: readonly Machine[], owners: readonly { readonly version: string }[]) {
+export function viewVersions(machines: readonly Machine[], owners: readonly { readonly version: string }[]) {
   return { runningVersions: runningVersions(machines), wantedVersions: oldestFirst(owners) };
 }
 

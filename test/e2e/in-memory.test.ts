@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
@@ -174,6 +174,44 @@ test('after slipway down and slipway up, the cluster has the same Machines and c
       new RegExp(`in-memory-control-plane +${replicas}/${replicas}`),
     );
   }
+});
+
+test('a pull request is checked without an installation, and planned by a user who may only read', async () => {
+  const { succeed, run, home } = installed();
+  const [folder, profile, elsewhere] = [join(home.root, 'clusters'), join(home.root, 'reader.toml'), join(home.root, 'elsewhere')];
+  const short = (await succeed(['generate', 'cluster', 'dev'])).replace('docker-v1', 'simulated-v1');
+  const set = {
+    clusterSelector: { matchLabels: { 'cluster.x-k8s.io/cluster-name': 'dev' } },
+    resources: [{ kind: 'Secret', name: 'own' }],
+  };
+  const stringData = {
+    'a.yaml': 'apiVersion: v1\nkind: Secret\nmetadata: {name: own, namespace: default}\nstringData:\n  password: ${PASSWORD}\n',
+  };
+  const others = [
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'own' }, type: 'addons.cluster.x-k8s.io/resource-set', stringData },
+    { apiVersion: 'addons.cluster.x-k8s.io/v1beta2', kind: 'ClusterResourceSet', metadata: { name: 'own' }, spec: set },
+  ];
+  const [dev, old] = [`${folder}/dev.yaml`, `${folder}/old.yaml`];
+  await mkdir(folder);
+  await writeFile(dev, [short, ...others.map((each) => `${JSON.stringify(each)}\n`)].join('---\n'));
+  await writeFile(old, short.replace('name: dev', 'name: old'));
+  await succeed(['validate', '-f', folder], { env: { SLIPWAY_HOME: elsewhere } });
+  await succeed(['apply', '--yes', '-f', folder], { env: { PASSWORD: 'canary' } });
+  await succeed(['user', 'add', 'ci', '--read-only', '-f', profile]);
+  const asReader = (...args: readonly string[]) => run(args, { env: { SLIPWAY_HOME: elsewhere, TEMPORAL_CONFIG_FILE: profile } });
+
+  await rm(old);
+  const [left, printed, revealed] = await Promise.all([
+    asReader('plan', '-f', folder, '-o', 'json'),
+    asReader('get', 'manifest', 'dev'),
+    asReader('get', 'manifest', 'dev', '--show-secrets'),
+  ]);
+  expect([left.code, JSON.parse(left.stdout)]).toMatchObject([1, { changes: [], removedClusters: ['old'] }]);
+  expect([printed.code, revealed.code, `${printed.stdout}${revealed.stdout}`.includes('canary')]).toEqual([0, 23, false]);
+  expect(await succeed(['plan', '-f', '-'], { stdin: printed.stdout })).toContain('up to date');
+
+  await Promise.all(['dev', 'old'].map((name) => succeed(['delete', 'cluster', name, '--yes'])));
+  expect(await succeed(['history', '--since', '10m'])).toMatch(/ old \(gone\) +delete /);
 });
 
 test('delete leaves nothing of the cluster, and slipway down stops the simulator', async () => {

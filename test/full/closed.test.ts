@@ -120,7 +120,13 @@ test('a link works once, and the browser that has used it stays logged in', asyn
   await page().goto(url);
   await untilListed();
   await page().goto(url);
-  await untilRefused();
+  await untilListed();
+  expect(
+    await page()
+      .getByAltText('User Profile')
+      .first()
+      .evaluate((picture) => 'naturalWidth' in picture && picture.naturalWidth),
+  ).toBeGreaterThan(0);
   expect(await tokenOf(url)).toBe('');
   await link();
   await installed().up();

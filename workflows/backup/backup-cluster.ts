@@ -29,6 +29,7 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { isDrillDue } from '../../domain/backup/drill.ts';
 import { startDrill } from './drill-backup.ts';
 import type { HostActivities } from '../../activities/all.ts';
+import { paragraphs, plain } from '../details/markdown.ts';
 
 type Requests = ReturnType<typeof createBackupRequestActivities>;
 
@@ -73,11 +74,13 @@ async function backUp(
   }
   let phases: readonly PhaseRecord<string>[] = [];
   setHandler(backupQuery, () => ({ id, phases }));
+  const show = (how: string): void =>
+    setCurrentDetails(paragraphs(`## Backup ${id} of cluster ${plain(input.cluster)} ${how}`, renderStepDetails({ phases })));
   const phase = async <T>(name: string, work: (summary: string) => Promise<T>): Promise<T> => {
     const started: PhaseRecord<string> = { name, startedAt: Date.now() };
     const tell = (record: PhaseRecord<string>): void => {
       phases = [...phases.filter(({ name: other }) => other !== name), record];
-      setCurrentDetails(renderStepDetails({ phases }));
+      show('is being taken');
     };
     tell(started);
     try {
@@ -86,6 +89,7 @@ async function backUp(
       return result;
     } catch (error) {
       tell({ ...started, endedAt: Date.now(), failed: true });
+      show('has failed');
       throw error;
     }
   };
@@ -168,7 +172,9 @@ async function backUp(
     }
   };
   try {
-    return await attempt();
+    const result = await attempt();
+    show(result === undefined ? 'was not needed' : 'is complete');
+    return result;
   } finally {
     if (input.origin === 'scheduled') await CancellationScope.nonCancellable(() => checkBackups(cluster));
   }

@@ -12,6 +12,7 @@ import type { ShortSteps } from './short-steps.ts';
 import { startWhenFree, type StepHandle } from './start-when-free.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { skipSignal } from '../contracts/messages.ts';
+import { reportIn } from '../contracts/step-failure.ts';
 
 /** Starts steps in parallel. Waits until Temporal has created each child workflow, so that none is lost in a continue-as-new. */
 export async function startSteps(inbox: ClusterInbox, steps: readonly PlannedStep[], shortSteps: ShortSteps): Promise<void> {
@@ -60,7 +61,9 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
 async function watchForItsEnd(inbox: ClusterInbox, step: Step, child: StepHandle): Promise<void> {
   try {
     inbox.signals.report(await child.result());
-  } catch {
+  } catch (error) {
+    const report = reportIn(error);
+    if (report !== undefined) return inbox.signals.report(report);
     const what = "the step's workflow was terminated without a report, so its work may be half done.";
     reportBlocked(inbox, step, 'StepTerminatedError', what);
   }

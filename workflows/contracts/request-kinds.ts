@@ -2,17 +2,18 @@
  * Every workflow that `runWorkflow` may start, with its kind:
  * - `read` changes nothing and returns no credential, so a read-only user may request it (ADR 30). `answerReader` narrows those
  *   whose input could make a worker connect somewhere or run something.
- * - `restricted` needs Temporal's write role, but ending it at any moment leaves nothing half done. `applyCluster` is one, because it takes
- *   effect in a single command to the cluster's workflow.
- * - `change` appears in Temporal's default list (ADR 26). Once it has begun, it runs to its end even if the CLI gives up.
+ * - `restricted` needs Temporal's write role, but ending it at any moment leaves nothing half done.
+ * - `listed` is a restricted one that appears in Temporal's default list (ADR 26). `applyCluster` is one, because it takes effect in a
+ *   single command to the cluster's workflow.
+ * - `change` is listed too. Once it has begun, it runs to its end even if the CLI gives up.
  */
 export const requestKinds = {
   addHosts: 'change',
-  admitClusters: 'restricted',
+  admitClusters: 'listed',
   adoptCluster: 'change',
   adoptFromBackup: 'change',
   adoptKubeadm: 'change',
-  applyCluster: 'restricted',
+  applyCluster: 'listed',
   changeBackupSchedule: 'change',
   checkBackup: 'restricted',
   checkHosts: 'restricted',
@@ -25,7 +26,7 @@ export const requestKinds = {
   deleteBackup: 'change',
   describeBackup: 'read',
   describeInstallation: 'read',
-  drillBackup: 'restricted',
+  drillBackup: 'listed',
   exportBackupKeys: 'change',
   findFleets: 'read',
   forgetPoolMachines: 'change',
@@ -64,7 +65,7 @@ export const requestKinds = {
   renderOidcKubeconfig: 'read',
   reportBackups: 'read',
   requestDeletion: 'change',
-  revealSecrets: 'restricted',
+  revealSecrets: 'listed',
   revokeKubeconfig: 'change',
   revokeKubeconfigsOf: 'change',
   rotateBackupKey: 'change',
@@ -77,6 +78,6 @@ export const requestKinds = {
   surveyRecovery: 'restricted',
   tryPool: 'change',
   verifyBackup: 'restricted',
-} as const satisfies Record<string, 'read' | 'restricted' | 'change'>;
+} as const satisfies Record<string, 'read' | 'restricted' | 'listed' | 'change'>;
 
 export type RequestType = keyof typeof requestKinds;

@@ -1,6 +1,6 @@
 import type { FleetView } from '../../domain/fleet/view-fleet.ts';
 import { clusterWorkflowId } from '../contracts/messages.ts';
-import { moment, paragraphs, plain, table, verbatim, workflowLink } from './markdown.ts';
+import { commands, moment, lastLine, paragraphs, plain, table, workflowLink } from './markdown.ts';
 
 /** Maximum number of rows in a list, because the Web UI puts the page into a URL. */
 const shownRows = 20;
@@ -27,10 +27,9 @@ export function renderFleetDetails({ name, phase, reasons, soakEnd, clusters, ne
     `${plain(reasons.join('; '))}${soakEnd === null ? '' : ` until ${moment(Date.parse(soakEnd))}`}`,
     table(['wave', 'clusters'], waves),
     notable.join('\n'),
-    next.length === 0 ? undefined : verbatim(next.join('\n')),
+    next.length === 0 ? undefined : commands(next),
     '### History',
     events.join('\n'),
-    // Temporal's Web UI cuts off the last line.
-    '&nbsp;',
+    lastLine,
   );
 }

@@ -12,15 +12,35 @@ export function plain(text: string): string {
     .replaceAll(/[\\`*_{}[\]<>()#+!|~&]/g, (character) => `\\${character}`);
 }
 
-/** Returns the text as a Markdown code block. The fence is longer than any sequence of backticks in the text. */
-export function verbatim(text: string): string {
-  const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([run]) => run.length));
-  const fence = '`'.repeat(longest + 1);
-  return `${fence}\n${printable(text).trimEnd()}\n${fence}`;
+/** Returns a line as inline code. Its fence is longer than any sequence of backticks in it. */
+function code(line: string): string {
+  const fence = '`'.repeat(Math.max(0, ...[...line.matchAll(/`+/g)].map(([run]) => run.length)) + 1);
+  return `${fence} ${line.trim()} ${fence}`;
 }
 
+/** Returns a program's output in lines that can wrap, even within a long word. A code block would be cut off at the right. */
+export function verbatim(text: string): string {
+  const lines = printable(text)
+    .replaceAll(/\S{40}(?=\S)/gu, '$&\u200B')
+    .split('\n');
+  return lines.flatMap((line) => (line.trim() === '' ? [] : `\u200B${code(line)}`)).join('\n');
+}
+
+/** Lists commands, each with the explanation that may follow it in parentheses. */
+export function commands(lines: readonly string[]): string {
+  return lines
+    .map((line) => line.split('   '))
+    .map(([command = '', ...meaning]) => `- ${code(printable(command).replaceAll('\n', ' '))} ${plain(meaning.join(' '))}`.trimEnd())
+    .join('\n');
+}
+
+/** Ends a page, because the Web UI cuts off the last line. */
+export const lastLine = '\u00A0';
+
+/** The Web UI gives cells no padding, so an empty column stands between any two. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
-  return [header, header.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+  const [head = '', ...body] = [header, ...rows].map((cells, row) => `| ${cells.join(row === 0 ? ' | \u00A0\u00A0\u00A0 | ' : ' | | ')} |`);
+  return [head, `|${' :-- |'.repeat(header.length * 2 - 1)}`, ...body].join('\n');
 }
 
 /** Returns a link to the newest run of a workflow in the Web UI. */

@@ -1,9 +1,16 @@
 import type { PhaseRecord, StepOutcome } from '../../domain/state/step.ts';
-import { clock, paragraphs, plain, table, verbatim } from './markdown.ts';
+import { clock, lastLine, paragraphs, plain, verbatim, table } from './markdown.ts';
+
+type Outcome = StepOutcome<{ readonly notHelped?: string }>;
 
 /** Returns the "current details" of a step in Temporal's Web UI: its phases and its result, as Markdown. */
-export function renderStepDetails(step: { readonly phases: readonly PhaseRecord<string>[]; readonly outcome?: StepOutcome }): string {
-  const { phases, outcome } = step;
+export function renderStepDetails({
+  phases,
+  outcome,
+}: {
+  readonly phases: readonly PhaseRecord<string>[];
+  readonly outcome?: Outcome;
+}): string {
   const open = phases.filter((phase) => phase.endedAt === undefined);
   const rows = phases.map((phase) => {
     const { name, startedAt, endedAt } = phase;
@@ -15,6 +22,7 @@ export function renderStepDetails(step: { readonly phases: readonly PhaseRecord<
     phases.length === 0 ? undefined : table(['phase', 'began', 'took', ''], rows),
     outcome?.kind === 'blocked' ? verbatim(`${outcome.evidence.error}: ${outcome.evidence.message}`) : undefined,
     open.length === 0 ? undefined : "*The heartbeat details of a phase's pending activity show what it waits for.*",
+    lastLine,
   );
 }
 
@@ -23,7 +31,7 @@ function describeEnd({ failed, gaveUp }: PhaseRecord<string>): string {
   return gaveUp === undefined ? 'done' : plain(`gave up waiting for ${gaveUp.join('; ')}`);
 }
 
-function describeOutcome(outcome: StepOutcome): string {
+function describeOutcome(outcome: Outcome): string {
   switch (outcome.kind) {
     case 'provisioning':
     case 'provisioned':
@@ -32,7 +40,8 @@ function describeOutcome(outcome: StepOutcome): string {
     case 'joined':
       return 'Joined: other steps may continue; waiting for its Node';
     case 'done':
-      return 'Done';
+      if ('notHelped' in outcome) return plain(`Done, but it has not helped: ${outcome.notHelped}`);
+      return outcome.did === undefined ? 'Done' : plain(`Done: ${outcome.did}`);
     case 'blocked':
       return `Blocked at attempt ${outcome.evidence.attempts}`;
     case 'cancelled':

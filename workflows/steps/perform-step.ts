@@ -99,10 +99,7 @@ type Surroundings = {
   readonly ended?: () => void;
 };
 
-/**
- * Runs a step's body and converts its result or error into the step's outcome. A step's workflow never fails, because a blocked step gives
- * users more information than a failed child workflow.
- */
+/** Runs a step's body and converts its result or error into the step's outcome. */
 export async function performStep<Kind extends StepKind>(
   input: StepContext & Partial<MachineInput> & { readonly kind: Kind },
   body: StepBody<Kind>,
@@ -200,7 +197,6 @@ export async function performStep<Kind extends StepKind>(
   };
 
   const outcome = await conclude(input, () => body(run), progress);
-  if (outcome.kind === 'blocked') progress.tried(outcome.evidence.attempts);
   show(outcome);
   return report(outcome);
 }
@@ -218,7 +214,9 @@ async function conclude(
   } catch (error) {
     if (isCancellation(error)) return { kind: 'cancelled' };
     const phase = progress.phases.findLast((candidate) => candidate.failed === true);
-    return { kind: 'blocked', evidence: toEvidence(error, { step: input.stepId, ...(phase === undefined ? {} : { phase: phase.name }) }) };
+    const evidence = toEvidence(error, { step: input.stepId, ...(phase === undefined ? {} : { phase: phase.name }) });
+    progress.tried(evidence.attempts);
+    return { kind: 'blocked', evidence: { ...evidence, attempts: progress.attempts } };
   }
 }
 

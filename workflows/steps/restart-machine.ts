@@ -1,5 +1,4 @@
 import { isCancellation } from '@temporalio/workflow';
-import { defined } from '../../api/defined.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { whyNoPowerCycle } from '../../domain/remediation/restart-safety.ts';
 import { controlPlanesOf } from '../../domain/state/machine.ts';
@@ -43,7 +42,7 @@ async function restart(input: StepInput<'RestartMachine'>, run: RunOf<'RestartMa
   if (state === 'running' && input.onlyStarts) return {};
   if (state === 'running') {
     const tried = (await restartServices(input, run)) ?? (await whyProbesFail(input, run, 'its services were', afterServicesMs));
-    if (tried === undefined) return {};
+    if (tried === undefined) return { did: 'restarted containerd and the kubelet' };
     const unsafe = await whyNotNow(input, run);
     if (unsafe.length > 0) return { notHelped: [tried, ...unsafe].join('; ') };
   }
@@ -53,7 +52,8 @@ async function restart(input: StepInput<'RestartMachine'>, run: RunOf<'RestartMa
   if (state === 'stopped' && task.machine.role === 'control-plane') await startEndpoint(input, run);
   const { missing } = await run.phase('Node ready', ({ wait }) => wait.waitForKubelet({ ...task, since, patienceMs: afterBootMs }));
   if (missing !== undefined) return { notHelped: `its machine was restarted, but Slipway timed out waiting for ${missing}` };
-  return defined({ notHelped: await whyProbesFail(input, run, 'its machine was', afterBootMs) });
+  const notHelped = await whyProbesFail(input, run, 'its machine was', afterBootMs);
+  return notHelped === undefined ? { did: state === 'running' ? 'restarted the machine' : 'started the machine' } : { notHelped };
 }
 
 /** Waits for the liveness probes that had failed, because a Ready Node says nothing about them. Undefined: they succeed, or none had. */

@@ -6,10 +6,12 @@ import { renderStepDetails } from '../details/step-details.ts';
 import { clusterWorkflowId, followSignal, retriedSignal, skipSignal, stepQuery, stepReportSignal } from '../contracts/messages.ts';
 import { performStep, StepProgress, type StepBody } from './perform-step.ts';
 import { SkippedPhases } from './skipped-phases.ts';
+import { failureOf } from '../contracts/step-failure.ts';
 
 /**
  * Runs a step as a child workflow and returns its report. On request it also sends the report by signal, because a cluster workflow no
  * longer receives its children's results after a continue-as-new.
+ * @throws ApplicationFailure with the report if the step is blocked, so that Temporal lists it as failed
  */
 export async function runStep<Kind extends StepKind>(
   input: StepContext & { readonly kind: Kind },
@@ -34,6 +36,7 @@ export async function runStep<Kind extends StepKind>(
   // After a continue-as-new, the cluster workflow asks for the result by signal. If its request comes too late, it reads this workflow's
   // return value instead.
   if (isFollowed) await signalReport(input, report);
+  if (report.outcome.kind === 'blocked') throw failureOf(report, report.outcome.evidence);
   return report;
 }
 

@@ -161,6 +161,7 @@ test("a user's link to the Web UI works once, and so does one that a worker prin
   for (const link of [await installation.succeed(['ui']), await sh('docker compose exec -T worker node dist/cli/bin.mjs ui')]) {
     await page().goto(link);
     await page().getByText('Saved Views').waitFor();
+    await page().evaluate(() => localStorage.clear());
     await page().goto(link);
     await expect.poll(() => page().locator('body').innerText()).toContain('run slipway ui');
   }

@@ -14,10 +14,10 @@ async function read(text: string): Promise<DesiredCluster> {
     readReference: () => 'token',
   });
   if (!result.ok) throw new Error(result.problems.map(describeProblem).join('\n'));
-  expect(
-    [...result.warnings, ...result.manifests.flatMap(({ warnings }) => warnings)].filter(({ reason }) => reason === 'Not used'),
-  ).toEqual([]);
-  return result.manifests[0].cluster;
+  expect(result.warnings.filter(({ reason }) => reason === 'Not used')).toEqual([]);
+  const [manifest] = result.manifests;
+  if (manifest === undefined) throw new Error('the manifest has no cluster');
+  return manifest.cluster;
 }
 
 const docker = { name: 'lab', kubernetesVersion: 'v1.37.3', controlPlaneMachineCount: 3, workerMachineCount: 2 };

@@ -11,14 +11,17 @@ import { EXAMPLES, listFields } from './support/field-examples.ts';
 import { clusterOf } from './support/parse-good.ts';
 import { set } from './support/small-manifest.ts';
 import { settleSafeguards } from '../../../domain/commands/settle-safeguards.ts';
+import { standInFor } from '../../../api/secrets/stand-in.ts';
 
 async function read(text: string, readReference: ReadReference = () => 'a-secret'): Promise<DesiredCluster> {
   const result = await parseFiles([{ source: 'lab.yaml', text }], () => Promise.reject(new Error('needs no helm')), { readReference });
   if (!result.ok) throw new Error(result.problems.map(describeProblem).join('\n'));
-  return result.manifests[0].cluster;
+  const [manifest] = result.manifests;
+  if (manifest === undefined) throw new Error('the manifest has no cluster');
+  return manifest.cluster;
 }
 
-/** Writes a cluster without its secrets, applies the result to it, and returns the changes. */
+/** Writes a cluster without its secrets, validates it so, applies the result to it, and returns the changes. */
 async function changesOfRoundTrip(manifest: DesiredCluster) {
   const [current, store] = [withoutMarks(settleSafeguards(manifest)), new Map<string, string>()];
   const text = writeManifest(current, (value, field) => {
@@ -27,6 +30,7 @@ async function changesOfRoundTrip(manifest: DesiredCluster) {
     return writeStoredReference(id, field);
   });
   expect(text).not.toMatch(/(?<!after-)canary|a-secret/);
+  await read(text, (_reference, document, path) => standInFor(document, path));
   const again = await read(text, (reference) =>
     'stored' in reference ? fieldOfSecret(store.get(reference.stored) ?? '', reference.field) : '',
   );

@@ -107,8 +107,8 @@ describe("text from users in the Markdown for Temporal's Web UI", () => {
     );
   });
 
-  test("a user's text in Temporal's Web UI cannot end its code block", () => {
-    expect(verbatim('x\n````\ny\n')).toBe('`````\nx\n````\ny\n`````');
+  test("a user's text in Temporal's Web UI cannot end its code", () => {
+    expect(verbatim('# x\n\n````\n').replaceAll('\u200B', '')).toBe('` # x `\n````` ```` `````');
   });
 
   test("a user's text in Temporal's Web UI is cut to 200 characters in a title", () => {

@@ -31,7 +31,7 @@ export function useBrowser(): () => Page {
     browser = await chromium.launch({ executablePath, args: flags });
   });
   beforeEach(async () => {
-    page = await browser?.newPage({ viewport: { width: 1440, height: 1000 } });
+    page = await browser?.newPage({ viewport: { width: 1280, height: 1000 } });
     page?.setDefaultTimeout(60_000);
   });
   afterEach(async ({ task }) => {

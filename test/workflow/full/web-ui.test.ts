@@ -1,4 +1,5 @@
 import { ApplicationFailure } from '@temporalio/activity';
+import type { FrameLocator } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { currentActor } from '../../../client/actor.ts';
 import { useBrowser } from '../browser/use-browser.ts';
@@ -11,14 +12,21 @@ import { useClusters } from '../use-clusters.ts';
 
 /** Reads from a real browser's page what a person sees of clusters in Temporal's Web UI. */
 
-const { env, apply, until, untilEnded } = useClusters({ isShared: true });
+const { env, apply, send, until, untilEnded } = useClusters({ isShared: true });
 const page = useBrowser();
 const world = createFakeWorld();
 const over = Promise.withResolvers<undefined>();
 let working: Promise<unknown>;
 const ui = (): WebUi => webUi({ page: page(), address: inject('temporal').webUi, namespace: env().client.options.namespace });
 
-const complaint = 'kubeadm init: exit status 1\n[ERROR Port-10250]: <b>port</b> `10250` is in use';
+const complaint =
+  'kubeadm init: exit status 1\n[ERROR Port-10250]: <b>port</b> `10250` is in use\n/var/lib/kubelet/pods/0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef';
+
+/** Returns by how many pixels a panel's text is cut off at the right. */
+const overflowOf = (frame: FrameLocator): Promise<number> =>
+  frame
+    .locator('html')
+    .evaluate((html) => Math.max(...[html, ...html.querySelectorAll('main, pre')].map((box) => box.scrollWidth - box.clientWidth)));
 
 /** Creates three clusters: one that is running and has received a request, one that is Blocked, and one that is still provisioning. */
 beforeAll(async () => {
@@ -67,14 +75,27 @@ test('a Blocked cluster is found by its search attribute, and shows where and wh
   const details = ui().metadata('Current Details');
   await details.getByRole('heading', { name: 'Blocked' }).waitFor();
   expect(await details.getByText(/^At cluster\/stuck\/machine\/.*init/).innerText()).toMatch(
-    /: kubeadm init \(attempt 3 of 3\)\. KubeadmFailedError, attempt 1:$/,
+    /: kubeadm init \(attempt 3 of 3\)\. KubeadmFailedError, attempt 3:$/,
   );
-  const [evidence, commands] = await details.locator('pre').allInnerTexts();
-  expect(evidence?.trim()).toBe(complaint);
-  expect(commands).toContain('slipway resume cluster stuck --retry');
+  const shown = (await details.locator('code').allInnerTexts()).join('\n').replaceAll('\u200B', '');
+  expect(shown).toContain(complaint);
+  expect(shown).toContain('slipway resume cluster stuck --retry');
+  expect(await overflowOf(details)).toBe(0);
+  expect(await details.locator('body').innerText()).not.toMatch(/&\w+;/);
   const step = details.getByRole('link', { name: /^cluster\/stuck\/machine\/.*\/init$/ });
   const [stepPage] = await Promise.all([page().waitForEvent('popup'), step.click()]);
   await stepPage.getByRole('heading', { name: await step.innerText() }).waitFor();
+});
+
+test('the step that failed is listed as Failed, and its page has the attempts that the history has', async () => {
+  const rows = await ui().list('ClusterName="stuck" AND ExecutionStatus="Failed"', 1);
+  expect([...rows.values()]).toMatchObject([{ Type: 'initControlPlane' }]);
+  await ui().open([...rows.keys()].join(''), 'user-metadata');
+  const [details, { steps }] = [ui().metadata('Current Details'), await until('stuck', isBlocked)];
+  await details.getByRole('heading', { name: `Blocked at attempt ${steps.find(({ state }) => state === 'Blocked')?.attempts}` }).waitFor();
+  const [phase, began] = await Promise.all(['phase', 'began'].map((name) => details.getByRole('columnheader', { name }).boundingBox()));
+  expect((began?.x ?? 0) - (phase?.x ?? 0) - (phase?.width ?? 0)).toBeGreaterThan(8);
+  expect(await overflowOf(details)).toBe(0);
 });
 
 test("a cluster's page in Temporal's Web UI shows its operation, who started it, and each Machine", async () => {
@@ -84,7 +105,7 @@ test("a cluster's page in Temporal's Web UI shows its operation, who started it,
   expect(await details.getByText('demo-create-1').innerText()).toContain('Succeeded');
   expect(await details.locator('body').innerText()).toContain('Asked for by tester');
   const { machines } = await until('demo', () => true);
-  const rows = await details.getByRole('row').allInnerTexts();
+  const rows = await details.getByRole('listitem').allInnerTexts();
   for (const { name, role, address: ip } of machines) {
     const row = rows.find((text) => text.startsWith(name)) ?? '';
     for (const fact of [role, 'Running', ip]) expect(row).toContain(fact);
@@ -93,7 +114,7 @@ test("a cluster's page in Temporal's Web UI shows its operation, who started it,
 
 test("a cluster's page in Temporal's Web UI shows which steps are running, and why", async () => {
   await ui().open('cluster/busy', 'user-metadata');
-  const steps = ui().metadata('Current Details').getByRole('listitem');
+  const steps = ui().metadata('Current Details').getByRole('listitem').filter({ hasText: 'because' });
   await steps.first().waitFor();
   const texts = await steps.allInnerTexts();
   expect(texts).toHaveLength(2);
@@ -126,4 +147,21 @@ test("the page of a CLI request in Temporal's Web UI shows who sent it", async (
   const summary = ui().metadata('Summary').getByText('demo: history');
   await summary.waitFor();
   expect(await summary.innerText()).toBe(`demo: history, asked for by ${currentActor()}`);
+});
+
+test("after a repair, the cluster's page says what was done and links to the step", async () => {
+  const machine = (await until('demo', () => true)).machines.find(({ role }) => role === 'worker')?.name ?? '';
+  await send('demo', 'remediate', { machine, action: 'restart' });
+  await untilEnded('demo');
+  await ui().open('cluster/demo', 'user-metadata');
+  await ui().metadata('Current Details').getByText(`${machine}: Recovered. Tried: restart`).waitFor();
+  await ui()
+    .metadata('Current Details')
+    .getByRole('link', { name: `machine/${machine}/repair` })
+    .waitFor();
+  await ui().open(`cluster/demo/machine/${machine}/repair`, 'user-metadata');
+  await ui()
+    .metadata('Current Details')
+    .getByRole('heading', { name: /^Done: restarted/ })
+    .waitFor();
 });
