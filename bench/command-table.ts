@@ -1,16 +1,15 @@
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { runCommand } from './run-command.ts';
 import type { Scene } from './scene.ts';
 
 /** Commands that this benchmark leaves out. They need real machines, a fault or a terminal, or have a benchmark of their own. */
 export const untimed: readonly string[] = [
   ...['demo', 'setup', 'down', 'move', 'user', 'store', 'codec-server', 'create', 'adopt', 'release', 'recover', 'approve', 'cancel'],
-  ...['image', 'remediate', 'fence', 'breakfix', 'certs', 'etcd', 'logs', 'ssh'],
+  ...['image', 'remediate', 'fence', 'breakfix', 'certs', 'etcd', 'logs', 'ssh', 'autoscaler', 'support-bundle'],
 ];
 
 /** Returns a function for each timed call, which returns its seconds. Together they leave the cluster as it was. */
-export async function timedCalls({ root, cluster, manifest, typed, time, plan }: Scene): Promise<Record<string, () => Promise<number>>> {
+export async function timedCalls({ root, cluster, manifest, typed, time, plan, createAndDelete }: Scene): Promise<Record<string, () => Promise<number>>> {
   const [pool, { replicas = 0 } = {}] = [`${cluster}-md-0`, (await typed.get(cluster))?.machineDeployments[0]];
   const commands = [
     ['version'],
@@ -32,7 +31,6 @@ export async function timedCalls({ root, cluster, manifest, typed, time, plan }:
     ['history', cluster],
     ['rollout', 'status', `cluster/${cluster}`],
     ['rollout', 'history', `cluster/${cluster}`],
-    ['autoscaler', 'status', cluster],
     ['access', 'list', cluster],
     ['backup', 'list', cluster],
     ['host', 'list'],
@@ -42,8 +40,6 @@ export async function timedCalls({ root, cluster, manifest, typed, time, plan }:
     ['annotate', `cluster/${cluster}`, 'slipway.dev/deletion-protection-'],
     ['pause', 'cluster', cluster],
     ['resume', 'cluster', cluster],
-    ['delete', 'cluster', cluster, '--dry-run'],
-    ['support-bundle', cluster, '-f', join(root, 'bundle.tgz')],
   ];
   const nameOf = (words: readonly string[]): string =>
     words
@@ -55,6 +51,7 @@ export async function timedCalls({ root, cluster, manifest, typed, time, plan }:
     node: async () => (await runCommand(process.execPath, ['--eval', ''])).seconds,
     ...Object.fromEntries(commands.map((words) => [nameOf(words), () => time(...words)])),
     'plan a rollout': plan,
+    'delete cluster': createAndDelete,
     'client.get': timing(() => typed.get(cluster)),
     'client.apply and follow': timing(async () => typed.follow(await typed.apply(await readFile(manifest, 'utf8')))),
     'client.scale': timing(() => typed.scale({ cluster, machineDeployment: pool }, replicas)),

@@ -7,6 +7,7 @@ import { isRunning, runningRecord } from '../client/local/process-record.ts';
 import { startInstallation, thisCheckout } from './installation.ts';
 import { runCommand } from './run-command.ts';
 import { simulatedManifest } from './simulated-manifest.ts';
+import { createClusters } from './create-clusters.ts';
 
 export type Scene = Awaited<ReturnType<typeof openScene>>;
 
@@ -39,6 +40,11 @@ export async function openScene(port: number) {
     time,
     plan: () => time('plan', '-f', changed),
     rollOut: () => time('apply', '-f', changed, '--yes'),
+    /** Creates one more small cluster, and returns the seconds of its deletion. */
+    async createAndDelete(): Promise<number> {
+      await createClusters(client, { names: ['passing'], parallel: 1, workers: 1 });
+      return time('delete', 'cluster', 'passing', '--yes');
+    },
     async apply(workers: number): Promise<void> {
       // A /14 has a /24 for each of a thousand Nodes.
       const text = simulatedManifest(cluster, { controlPlanes: 3, workers }).replace(/[\d.]+\/16/, '10.244.0.0/14');

@@ -212,7 +212,11 @@ export async function composeActivities(
     client,
     host: config.host,
     met: (record) => [autoscaler, mirrors, leases, recorders].forEach((each) => each.meet(record)),
-    findCluster: clusters.find,
+    // A query would replay the workflow of each cluster after a start.
+    findCluster: async (name, isHealthy) => {
+      const record = isHealthy ? await records.findByName(name) : undefined;
+      return (record && stateOf(record)) ?? clusters.find(name);
+    },
     records: { load: async (uid) => ((await keeper.compare(uid).then(() => isHeld(uid))) ? undefined : records.load(uid)) },
     look: createControlPlaneLook({
       ...services,

@@ -40,6 +40,7 @@ export type WorkflowKeeper = ReturnType<typeof createWorkflowKeeper>;
 
 const everyMs = 10_000;
 const sideBySide = 20;
+const few = 4;
 const never = new AbortController().signal;
 
 /**
@@ -57,6 +58,8 @@ export function createWorkflowKeeper(deps: Deps) {
   /** False before the first round and after a failed one, when Temporal's database or the store may have been replaced. */
   let isSure = false;
   let isRunning = false;
+  /** Idle clusters that a round has left to the next. */
+  const deferred = new Set<string>();
 
   /** Runs one work at a time for each workflow, and remembers its result for the report. */
   const attend = (subject: string, work: () => Promise<Continued | undefined>): Promise<void> => {
@@ -135,8 +138,11 @@ export function createWorkflowKeeper(deps: Deps) {
     return { open, stored, current, clusters: [...new Set([...clusters, ...unread, ...namesOf(workflow)])], fleetNames };
   };
 
-  /** @param isAsked a person waits for the result, so a workflow that has only just ended must not be missed in Temporal's list */
-  const round = async (isAsked: boolean): Promise<void> => {
+  /**
+   * @param sure given if a person waits for the result, so that a workflow that has only just ended must not be missed in Temporal's list.
+   * The round adds those that it has found running.
+   */
+  const round = async (sure?: Set<string>): Promise<void> => {
     const wasSure = isSure;
     isSure = false;
     const known = new Map(seen);
@@ -144,12 +150,14 @@ export function createWorkflowKeeper(deps: Deps) {
     const isInDoubt = !wasSure || stored.some(({ identity, version }) => version < (known.get(identity.uid) ?? 0));
     if (isInDoubt) marks.distrustAll();
     if (!wasSure) await deps.startOwn();
-    const isDue = async (id: string) => isInDoubt || !current.has(id) || failed.has(id) || (isAsked && !(await hasWorkflow(id)));
+    const isDue = async (id: string) => isInDoubt || !current.has(id) || failed.has(id) || (sure !== undefined && !((await hasWorkflow(id)) && sure.add(id)));
     const attendEach = (names: readonly string[], idOf: (name: string) => string, work: (name: string) => Promise<void>) =>
       inBatches(names, sideBySide, async (name) => {
         if (await isDue(idOf(name))) await work(name).catch(noteFailure(idOf(name)));
       });
-    await attendEach(clusters, workflow.idOf, attendCluster);
+    // An idle cluster whose workflow and record agree does nothing before it has been compared, so a start waits only for a few of them.
+    const later = new Set(isInDoubt && isRunning ? findIdle(open, stored).slice(sideBySide) : []);
+    await attendEach(clusters.filter((name) => !later.has(name)), workflow.idOf, attendCluster);
     await attendEach(fleetNames, fleets.workflow.idOf, (name) => attend(fleets.workflow.idOf(name), () => continueFleet(fleets, name)));
     const others = open.filter(({ generation, type, workflowId }) => {
       // `continueCluster` ends older steps. This round ends only those that are left after their cluster was taken over.
@@ -160,15 +168,24 @@ export function createWorkflowKeeper(deps: Deps) {
     await inBatches(others, sideBySide, (run) => attend(run.workflowId, () => takeOver(run)).catch(noteFailure(run.workflowId)));
     seen = new Map(stored.map(({ identity, version }) => [identity.uid, version]));
     isSure = true;
-    if (isRunning) for (const uid of seen.keys()) void marks.update(uid);
+    for (const name of later) deferred.add(name);
   };
 
-  const tryRound = (isAsked = false): Promise<void> =>
-    inTurn(never, () => round(isAsked)).then(() => void failed.delete('installation'), noteFailure('installation'));
+  /** Checks the deferred clusters, and brings the marks up to date. No command waits for it. */
+  const catchUp = async (): Promise<void> => {
+    await inBatches([...deferred], few, async (name) => {
+      if (isRunning && deferred.delete(name)) await attendCluster(name).catch(noteFailure(workflow.idOf(name)));
+    });
+    for (const uid of seen.keys()) if (isRunning) void marks.update(uid);
+  };
 
-  const listUnmanaged = async (): Promise<readonly Unmanaged[]> => {
+  const tryRound = (sure?: Set<string>): Promise<void> =>
+    inTurn(never, () => round(sure)).then(() => void failed.delete('installation'), noteFailure('installation'));
+
+  /** @param sure the workflows that are known to run */
+  const listUnmanaged = async (sure: ReadonlySet<string> = new Set()): Promise<readonly Unmanaged[]> => {
     const { stored, damaged, ids } = await listStored();
-    const missing = (await inBatches(ids, sideBySide, async (id) => ((await hasWorkflow(id)) ? [] : [id]))).flat();
+    const missing = (await inBatches(ids, sideBySide, async (id) => (sure.has(id) || (await hasWorkflow(id)) ? [] : [id]))).flat();
     // Reads the store again, because a workflow may have ended in order meanwhile.
     const needed = new Set(missing.length === 0 ? [] : (await listStored()).ids);
     const found = missing
@@ -203,25 +220,35 @@ export function createWorkflowKeeper(deps: Deps) {
     },
 
     async continueAll(): Promise<Report> {
-      await tryRound(true);
-      const unmanaged = await listUnmanaged();
+      const sure = new Set<string>();
+      await tryRound(sure);
+      const unmanaged = await listUnmanaged(sure);
       const news = [...continued].map(([subject, { reasons, wasOlder }]) => ({ subject, reason: reasons.join('; '), wasOlder }));
       continued.clear();
       return { continued: news, unmanaged };
     },
 
-    listUnmanaged,
+    listUnmanaged: () => listUnmanaged(),
 
     /** Makes the first round, and returns a function that makes further ones, each inside `inRound`, until its signal aborts. */
     async start(): Promise<(signal: AbortSignal, inRound: (round: () => Promise<void>) => Promise<void>) => Promise<void>> {
       isRunning = true;
       await tryRound();
       return async (signal, inRound) => {
-        while (await delay(everyMs, true, { signal }).catch(() => false)) await inRound(tryRound);
-        isRunning = false;
+        signal.addEventListener('abort', () => (isRunning = false));
+        const repeat = async (work: () => Promise<void>): Promise<void> => {
+          while (await delay(everyMs, true, { signal }).catch(() => false)) await inRound(work);
+        };
+        await Promise.all([repeat(() => tryRound()), inRound(catchUp).then(() => repeat(catchUp))]);
       };
     },
   };
+}
+
+/** Returns the names of the idle clusters whose workflow is of this generation and has the state that the store has. */
+function findIdle(open: readonly WorkflowRun[], stored: readonly ClusterRecord[]): readonly string[] {
+  const states = new Set(open.flatMap(({ generation, restsAt }) => (generation === 'same' ? [restsAt] : [])));
+  return stored.flatMap(({ identity, version }) => (states.has(`${identity.uid}/${version}`) ? identity.name : []));
 }
 
 /** False for a backup's record, which its recovery or adoption continues, and for a cluster that has ended. */

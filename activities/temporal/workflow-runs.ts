@@ -4,6 +4,7 @@ import { defined } from '../../api/defined.ts';
 import type { LastRun } from '../../domain/recovery/decide-continuation.ts';
 import { isJson, migrateWorkflowInput } from '../../stored/migrate.ts';
 import { ifFound } from './lookups.ts';
+import { restsAtKey } from '../../workflows/contracts/cluster-summary.ts';
 
 type HistoryPage = Awaited<ReturnType<Client['workflowService']['getWorkflowExecutionHistoryReverse']>>;
 type HistoryEvent = NonNullable<NonNullable<HistoryPage['history']>['events']>[number];
@@ -15,6 +16,8 @@ export type WorkflowRun = Pick<LastRun, 'isOpen' | 'generation'> & {
   readonly type: string;
   /** Version of the data in the run's history. */
   readonly dataVersion: number;
+  /** "UID/VERSION" of an idle cluster's state. Only lists have it. */
+  readonly restsAt?: unknown;
 };
 
 /** The newest input of an activity in a run, or the run's own input if it has not called that activity. */
@@ -66,11 +69,12 @@ export function createWorkflowRuns({ client, start }: { readonly client: Client;
       let nextPageToken: Uint8Array | undefined;
       do {
         const page = await workflowService.listWorkflowExecutions({ namespace, query, ...defined({ nextPageToken }) });
-        for (const { execution, type, taskQueue } of page.executions) {
+        for (const { execution, type, taskQueue, memo } of page.executions) {
           const generation = start.generationOf(taskQueue ?? '');
           const ids = { workflowId: execution?.workflowId ?? '', runId: execution?.runId ?? '', type: type?.name ?? '' };
           const dataVersion = start.dataVersionOf(taskQueue ?? '');
-          if (generation !== undefined) found.push({ ...ids, generation, dataVersion, isOpen: true });
+          const [restsAt] = await decode([memo?.fields?.[restsAtKey] ?? []].flat()).catch(() => []);
+          if (generation !== undefined) found.push({ ...ids, generation, dataVersion, isOpen: true, restsAt });
         }
         ({ nextPageToken } = page);
       } while (nextPageToken.length > 0);

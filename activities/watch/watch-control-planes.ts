@@ -45,8 +45,8 @@ export type ControlPlaneWatch = {
 export function createControlPlaneWatch(deps: {
   readonly host: string;
   readonly listClusters: () => Promise<readonly ListedCluster[]>;
-  /** Queries a cluster's workflow for its state. The health watch caches the answer as long as the cluster stays healthy. */
-  readonly findCluster: (name: string) => Promise<ClusterState | undefined>;
+  /** Returns a cluster's state. The health watch caches the answer as long as the cluster stays healthy. */
+  readonly findCluster: (name: string, isHealthy: boolean) => Promise<ClusterState | undefined>;
   readonly tell: (cluster: string, report: HealthReport) => Promise<void>;
   readonly records: Pick<ClusterRecords, 'load'>;
   readonly look: ControlPlaneLook;
@@ -66,7 +66,7 @@ export function createControlPlaneWatch(deps: {
   const meet = async ({ name, healthy }: ListedCluster): Promise<Watched | undefined> => {
     const before = watched.get(name);
     if (watched.has(name) && (before === undefined || (healthy && isWell(before.told)))) return before;
-    const state = await deps.findCluster(name);
+    const state = await deps.findCluster(name, healthy && before === undefined);
     // Skips clusters that are not Provisioned. While a cluster is being created, its steps notice problems themselves.
     if (state?.phase !== 'Provisioned') return undefined;
     const seen = before?.told.uid === state.identity.uid ? before.seen : undefined;

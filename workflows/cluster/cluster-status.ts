@@ -11,7 +11,7 @@ import {
   kubernetesVersionKey,
 } from '../contracts/search-attributes.ts';
 import { isAtRest, summarizeCluster } from '../../domain/status/summarize-cluster.ts';
-import { clusterSummaryKey, operationsAtWorkKey, readClusterView } from '../contracts/cluster-summary.ts';
+import { clusterSummaryKey, operationsAtWorkKey, readClusterView, restsAtKey } from '../contracts/cluster-summary.ts';
 import { runningVersions } from '../../domain/status/cluster-view.ts';
 import { isAtWork } from '../../domain/state/operation.ts';
 
@@ -39,14 +39,8 @@ export function publishStatus(state: ClusterState): void {
 }
 
 export function publishOperations({ operations }: ClusterState): void {
-  remember(
-    operationsAtWorkKey,
-    operations.filter(isAtWork).map(({ id }) => id),
-  );
-}
-
-function remember(key: string, value: unknown): void {
-  if (JSON.stringify(value) !== JSON.stringify(workflowInfo().memo?.[key])) upsertMemo({ [key]: value });
+  const ids = operations.filter(isAtWork).map(({ id }) => id);
+  if (JSON.stringify(ids) !== JSON.stringify(workflowInfo().memo?.[operationsAtWorkKey])) upsertMemo({ [operationsAtWorkKey]: ids });
 }
 
 /**
@@ -71,7 +65,7 @@ export class PublishedSummary {
   #version: number | undefined;
 
   withdrawOld({ version }: ClusterState): void {
-    if (version !== this.#version && readClusterView(workflowInfo().memo) !== undefined) upsertMemo({ [clusterSummaryKey]: undefined });
+    if (version !== this.#version && readClusterView(workflowInfo().memo) !== undefined) upsertMemo({ [clusterSummaryKey]: undefined, [restsAtKey]: undefined });
   }
 
   publish(state: ClusterState): void {
@@ -79,7 +73,7 @@ export class PublishedSummary {
     const whole = isAtRest(state) ? summarizeCluster(state) : undefined;
     const summary = whole && [whole, { cluster: whole.cluster }].find((each) => JSON.stringify(each).length <= largest);
     if (summary === undefined) return this.withdrawOld(state);
-    remember(clusterSummaryKey, summary);
+    upsertMemo({ [clusterSummaryKey]: summary, [restsAtKey]: `${state.identity.uid}/${state.version}` });
     this.#version = state.version;
   }
 }

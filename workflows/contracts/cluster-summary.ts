@@ -23,6 +23,9 @@ function hasView(value: unknown): value is Pick<ClusterSummary, 'cluster'> {
   return typeof value === 'object' && value !== null && 'cluster' in value;
 }
 
+/** Memo key of the UID and version of an idle cluster's state. A starting worker compares it with the store without reading the history. */
+export const restsAtKey = 'RestsAt';
+
 /** Memo key of the IDs of the operations that are at work. Clients poll it, because reading it needs no worker. */
 export const operationsAtWorkKey = 'OperationsAtWork';
 
