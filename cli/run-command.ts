@@ -17,6 +17,7 @@ export async function runCommand(words: readonly string[]): Promise<void> {
   // Shells call `slipway __complete` at TAB. It is handled before parsing, because its words are incomplete commands, and it must never
   // fail.
   if (words[0] === '__complete') return (await import('./completion/answer.ts')).answerCompletion(words.slice(1));
+  if (words[0] === '__standby') return (await import('./local/standby.ts')).serveStandby(words[1] ?? '', runCommand);
   try {
     const own = joinNames(asOwnCommand(words));
     await (await buildProgram(own)).parseAsync([...own], { from: 'user' });

@@ -9,11 +9,10 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 export const isCheckout = existsSync(new URL('../package-lock.json', import.meta.url));
 
 /**
- * The CLI command that messages tell users to run. It depends on the current folder, because npx finds the CLI only inside the checkout.
+ * Returns the CLI command that messages tell users to run. It depends on the current folder, because npx finds the CLI only inside the checkout.
  */
-export const slipwayCommand = isCheckout ? callInCheckout() : 'slipway';
-
-function callInCheckout() {
+export function slipwayCommand() {
+  if (!isCheckout) return 'slipway';
   const isWithin = relative(root, process.cwd()).split(sep)[0] !== '..';
   return isWithin ? 'npx slipway' : `node '${root.replaceAll("'", `'\\''`)}cli/bin.mjs'`;
 }

@@ -27,7 +27,7 @@ export async function stopWhileLocked(home: LocalHome): Promise<void> {
   tell('worker', await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS }));
   const simulator = await stopRecorded({ home, name: 'simulator', graceMs: SIMULATOR_GRACE_MS });
   if (simulator !== 'not running') tell('simulator', simulator);
-  await stopWebUi(home);
+  await Promise.all([stopWebUi(home), stopRecorded({ home, name: 'standby', graceMs: 0 })]);
   tell("Temporal's server", await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS }));
 }
 

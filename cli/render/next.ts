@@ -7,5 +7,5 @@ export function renderNext(commands: readonly string[]): string {
 
 /** Replaces `slipway` in a suggested command with the way this user runs the CLI, because a checkout does not put it on the PATH. */
 export function asTyped(proposal: string): string {
-  return proposal.replaceAll(/(?<![\w./-])slipway (?=[a-z])/g, () => `${slipwayCommand} `);
+  return proposal.replaceAll(/(?<![\w./-])slipway (?=[a-z])/g, () => `${slipwayCommand()} `);
 }

@@ -4,7 +4,7 @@ import type { LocalHome } from './home.ts';
 import { processIdentity } from '../../config/process-identity.mjs';
 import { readJsonFields } from './read-files.ts';
 
-export type LocalProcessName = 'temporal' | 'web-ui' | 'web-ui-gate' | 'worker' | 'simulator' | 'service' | `forward-${number}`;
+export type LocalProcessName = 'temporal' | 'web-ui' | 'web-ui-gate' | 'worker' | 'simulator' | 'standby' | 'service' | `forward-${number}`;
 
 /** Record of a process that `slipway up` started, stored in `$SLIPWAY_HOME/run/<name>.json`. */
 export type ProcessRecord = {

@@ -23,7 +23,7 @@ export async function killProcess(record: ProcessRecord): Promise<void> {
 
 /** Kills everything that `slipway up` has started, to clean up after a test in any state. */
 export async function killRecorded(home: LocalHome): Promise<void> {
-  for (const name of ['worker', 'simulator', 'web-ui-gate', 'web-ui', 'temporal'] as const) {
+  for (const name of ['worker', 'simulator', 'standby', 'web-ui-gate', 'web-ui', 'temporal'] as const) {
     const record = runningRecord(home, name);
     if (record !== undefined) await killProcess(record);
   }
