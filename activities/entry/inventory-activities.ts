@@ -38,7 +38,7 @@ import { findStored, type PoolsRequest, previewPools, previewRoom, requireChange
 import { comparePool } from '../../domain/plan/pool-changes.ts';
 import type { PoolPlan } from '../../domain/plan/pool-plan.ts';
 import { freeHost, type FreeRequest } from '../hosts/volume-files.ts';
-import { hasStandIn } from '../../api/secrets/stand-in.ts';
+import { isSecretName } from '../../api/validation/hidden.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
 export function createInventoryActivities(deps: {
@@ -99,12 +99,14 @@ export function createInventoryActivities(deps: {
         if (!isOfReader) await requireChangeable(deps, given, cancellationSignal());
         const stored = await findStored(inventory, given.name);
         const storedVariable = (name: string) => stored?.pool.provisioner.env.find((each) => each.name === name);
-        const env = given.provisioner.env.map((each) => (hasStandIn(each.value) ? storedVariable(each.name) : undefined) ?? each);
-        const pool = { ...given, provisioner: { ...given.provisioner, env } };
+        const env = given.provisioner.env.map((each) => (isOfReader ? storedVariable(each.name) : undefined) ?? each);
+        const hidden = Object.entries(stored?.pool.provisioner.parameters ?? {}).filter(([name]) => isOfReader && isSecretName(name));
+        const parameters = { ...given.provisioner.parameters, ...Object.fromEntries(hidden) };
+        const pool = { ...given, provisioner: { ...given.provisioner, env, parameters } };
         // `slipway plan` asks for no passphrase, so it leaves a locked key out.
         const jumpHost = pool.jumpHost && {
           ...pool.jumpHost,
-          privateKey: pool.jumpHost.privateKey || (stored?.pool.jumpHost?.privateKey ?? ''),
+          privateKey: (!isOfReader && pool.jumpHost.privateKey) || (stored?.pool.jumpHost?.privateKey ?? ''),
         };
         return comparePool(stored, { ...pool, ...defined({ jumpHost }) }) ?? [];
       });

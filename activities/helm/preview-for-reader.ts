@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { releaseKey, type HelmRelease } from '../../api/helm-release.ts';
@@ -8,9 +9,15 @@ import { AdmissionRefusedError } from '../runtime/request-errors.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import type { SecretBox } from '../store/secret-box.ts';
 
+/** Matches the paths of passwords, keys and Secrets. */
+const neverCompared = /\.(passwd|credentials|clientSecret|privateKey|templateObjects)$|\]\.Secret\/|^transitionVariables$/;
+
+/** True if a plan must not tell whether this text is the stored one. A file of one line is usually a token. */
+const couldBeGuessed = (path: string, text: string): boolean => neverCompared.test(path) || (path.endsWith('.content') && !text.trim().includes('\n'));
+
 /**
  * Previews the manifest of a user who may only read. It downloads no chart and renders no template, because the manifest could then send the
- * worker anywhere. A release counts as changed if anything of its HelmChartProxy has, and a secret that the user lacks as unchanged.
+ * worker anywhere. A release counts as changed if anything of its HelmChartProxy has.
  * @throws AdmissionRefusedError if the manifest refers to stored secrets itself
  */
 export function previewForReader(
@@ -22,7 +29,10 @@ export function previewForReader(
   const desired = mapSecrets(manifest, (value, path) => {
     if (!('sealed' in value)) throw new AdmissionRefusedError('a secret of the manifest was not sealed; nothing was changed');
     const text = readSealedText(box.unseal(value.sealed, 'manifest'));
-    return (hasStandIn(text) ? before.get(path) : undefined) ?? { ref: secrets.referenceTo(uid, text) };
+    const earlier = before.get(path);
+    const isKept = hasStandIn(text) || couldBeGuessed(path, text) || isDeepStrictEqual(earlier, { ref: secrets.referenceTo(uid, text) });
+    // The user can read this result and the stored references, so a text's own reference would confirm a guess of any secret.
+    return (isKept ? earlier : undefined) ?? { ref: `${uid}/${hash('sha256', path)}` };
   });
   const withChart = ({ fetched: _given, ...release }: HelmRelease): HelmRelease => {
     const { fetched, ...known } = stored?.helmReleases?.find((each) => releaseKey(each) === releaseKey(release)) ?? {};

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { createSimulatorClient } from '../../activities/simulator/client.ts';
-import { isRunning } from '../../client/local/process-record.ts';
+import { isRunning, runningRecord } from '../../client/local/process-record.ts';
 import { installationObjects, noObjects } from './harness/docker.ts';
 import { requireProcess } from './harness/local-processes.ts';
 import { untilTrue } from './harness/until.ts';
@@ -176,6 +176,18 @@ test('after slipway down and slipway up, the cluster has the same Machines and c
   }
 });
 
+test('get is answered by the standby with the variables of its caller, and also without one', async () => {
+  const { succeed, run, home } = installed();
+  await succeed(['get', 'clusters']);
+  await untilTrue('the standby', () => runningRecord(home, 'standby') !== undefined);
+  const colored = await succeed(['describe', cluster], { env: { NO_COLOR: '', FORCE_COLOR: '1' } });
+  expect([colored.includes('\u001B['), (await run(['describe', 'none'])).code]).toEqual([true, 11]);
+  const { pid } = requireProcess(home, 'standby');
+  process.kill(pid, 'SIGSTOP');
+  expect(await succeed(['get', 'clusters'])).toContain(cluster);
+  process.kill(pid, 'SIGCONT');
+});
+
 test('a pull request is checked without an installation, and planned by a user who may only read', async () => {
   const { succeed, run, home } = installed();
   const [folder, profile, elsewhere] = [join(home.root, 'clusters'), join(home.root, 'reader.toml'), join(home.root, 'elsewhere')];
@@ -221,5 +233,5 @@ test('delete leaves nothing of the cluster, and slipway down stops the simulator
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
   expect(await machines()).toEqual([]);
   await installation.succeed(['down']);
-  expect(existsSync(join(installation.home.run, 'simulator.json'))).toBe(false);
+  expect((['simulator', 'standby'] as const).map((name) => runningRecord(installation.home, name))).toEqual([undefined, undefined]);
 });

@@ -44,6 +44,7 @@ import { warnOfLeftParts } from '../../domain/rollout/template-parts.ts';
 import { warnOfIgnored } from '../../api/compare/compare-desired.ts';
 import { askPools } from './plan-pools.ts';
 import { listRequirements, podTrafficOf } from '../../domain/hosts/pod-encryption.ts';
+import { collectSecrets } from '../../api/secrets/map-secrets.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
@@ -52,7 +53,7 @@ const { previewHosts, previewRoom } = proxyActivities<ReturnType<typeof createIn
 const { previewManifest } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...interactive, startToCloseTimeout: '5 minutes' });
 const { checkEncryptionChange } = proxyActivities<ReturnType<typeof createPlanActivities>>(once);
 
-const untried = "you may only read, so this plan has tried no chart, cloud, check or class's rule; the apply may still refuse";
+const untried = "you may only read, so this plan has compared no password, key or Secret, and has tried no chart, cloud or check; the apply may do more, or refuse";
 
 /** Previews a command without changing anything. Returns whether the cluster would accept it, and the steps that would follow. */
 export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
@@ -76,7 +77,7 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
   const warnings = [
     ...(plan.warnings ?? []),
     ...rules.warnings,
-    ...(isOfReader && hasChanges(plan) ? [untried] : []),
+    ...(isOfReader && (hasChanges(plan) || (desired && collectSecrets(desired).length > 0)) ? [untried] : []),
     ...(state !== undefined && decision.action === 'accept' ? await lookForEndedAccess(input, state, decision.state) : []),
     ...(state !== undefined && decision.action === 'accept' ? warnOfChange(state, decision.state) : []),
     ...(decision.action === 'accept' && decision.answer.result === 'started' ? warnOfFirewall(state?.desired, decision.state) : []),

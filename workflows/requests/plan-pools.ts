@@ -34,7 +34,7 @@ type PoolsPlan = { readonly pools: readonly PoolPlan[]; readonly probes: readonl
 export async function planPools({ pools, comingPools, probes, replanned, isOfReader }: PoolsInput): Promise<PoolsPlan> {
   const [plans, changedProbes] = await Promise.all([
     pools.length === 0 ? [] : comparePools({ pools, ...defined({ isOfReader }) }),
-    probes.length === 0 ? [] : saveProbes({ pools: probes, dryRun: true }),
+    probes.length === 0 || isOfReader ? [] : saveProbes({ pools: probes, dryRun: true }),
   ]);
   const found = await Promise.all([...new Set(plans.flatMap(({ clusters }) => clusters))].map((name) => lookUpCluster({ name })));
   const states = found.flatMap(({ state }) => state ?? []);

@@ -5,9 +5,10 @@ import { newCluster } from '../../../../domain/state/new-cluster.ts';
 import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts';
 import { isOpen, type OperationPhase } from '../../../../domain/state/operation.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
-import { placement, withOperations, accepted, acceptedCluster, desired, now } from '../support/clusters.ts';
+import { placement, withOperations, accepted, acceptedCluster, desired, machine, now } from '../support/clusters.ts';
 import { actor, applying } from '../support/commands.ts';
 import { withPools, withControlPlane } from '../rollout/support/desired-changes.ts';
+import { rollTo, wholeCluster, withVersion } from '../rollout/support/rolling.ts';
 
 function cluster(phase: OperationPhase, verb: OperationVerb = 'create'): ClusterState {
   const state = withOperations(acceptedCluster(), { phase, verb });
@@ -157,4 +158,14 @@ test('newCluster returns a cluster that is Provisioning on its host, without Mac
     steps: [],
     operations: [],
   });
+});
+
+test.for([
+  ['Provisioning', 'accept'],
+  ['Running', 'refuse'],
+] as const)('the old version is applied again while the first new control plane is %s: %s', ([phase, action]) => {
+  const before = wholeCluster();
+  const upgrading = rollTo(before, withVersion(before.desired, 'v1.35.0'));
+  const machines = [...upgrading.machines, machine('cp-4', phase, { version: 'v1.35.0' })];
+  expect(applying(withOperations({ ...upgrading, machines }, { verb: 'apply', phase: 'Blocked' }), before.desired).action).toBe(action);
 });

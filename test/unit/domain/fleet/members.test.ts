@@ -12,7 +12,7 @@ import { accepted, desired, firstPool, now, placement, withOperations } from '..
 import { actor, scaled, restarted, applying } from '../support/commands.ts';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { mapOwners } from '../../../../domain/state/owner.ts';
-import { decideBesideFleets } from '../../../../domain/fleet/other-fleets.ts';
+import { decideBesideFleets, findLeftClusters } from '../../../../domain/fleet/other-fleets.ts';
 import { undo } from '../../../../domain/commands/undo.ts';
 
 const rested = atRest(desired());
@@ -167,4 +167,13 @@ test('a fleet fails a cluster whose replicas were undone, but not one that was s
     (state) => judgeState(atRestWith(state), now, expected)?.action,
   );
   expect(verdicts).toEqual([undefined, undefined, 'failed']);
+});
+
+test("a folder's plan tells the clusters that have left it from those that were never in it", () => {
+  const fleets = [
+    { name: 'shop', phase: 'Succeeded', clusters: ['kept', 'removed', 'moved'] },
+    { name: 'other', phase: 'Succeeded', clusters: ['moved', 'foreign'] },
+  ] as const;
+  const found = findLeftClusters({ fleet: 'shop', names: ['kept'], others: ['removed', 'moved', 'foreign', 'by-hand'] }, fleets);
+  expect(found).toEqual({ removedClusters: ['removed'], otherClusters: ['by-hand'] });
 });
