@@ -9,7 +9,15 @@ export const untimed: readonly string[] = [
 ];
 
 /** Returns a function for each timed call, which returns its seconds. Together they leave the cluster as it was. */
-export async function timedCalls({ root, cluster, manifest, typed, time, plan, createAndDelete }: Scene): Promise<Record<string, () => Promise<number>>> {
+export async function timedCalls({
+  root,
+  cluster,
+  manifest,
+  typed,
+  time,
+  plan,
+  createAndDelete,
+}: Scene): Promise<Record<string, () => Promise<number>>> {
   const [pool, { replicas = 0 } = {}] = [`${cluster}-md-0`, (await typed.get(cluster))?.machineDeployments[0]];
   const commands = [
     ['version'],

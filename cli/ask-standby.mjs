@@ -45,7 +45,9 @@ const pick = (/** @type {string[]} */ ...names) => Object.fromEntries(names.map(
 
 function hasClosedServer() {
   try {
-    return standbySocket().length <= longestSocket && JSON.parse(readFileSync(join(slipwayHome(), 'run', 'temporal.json'), 'utf8')).isClosed;
+    return (
+      standbySocket().length <= longestSocket && JSON.parse(readFileSync(join(slipwayHome(), 'run', 'temporal.json'), 'utf8')).isClosed
+    );
   } catch {
     return false;
   }
@@ -59,7 +61,14 @@ function hasClosedServer() {
 function ask(code, words) {
   const screenOf = (/** @type {Screen} */ { isTTY, columns }) => ({ isTTY, columns });
   /** @type {Question} */
-  const question = { code, words, cwd: process.cwd(), env: process.env, stdout: screenOf(process.stdout), stderr: screenOf(process.stderr) };
+  const question = {
+    code,
+    words,
+    cwd: process.cwd(),
+    env: process.env,
+    stdout: screenOf(process.stdout),
+    stderr: screenOf(process.stderr),
+  };
   const socket = process.getBuiltinModule('node:net').connect(standbySocket()).setEncoding('utf8');
   socket.setTimeout(takenWithinMs, () => socket.destroy()).write(`${JSON.stringify(question)}\n`);
   let [isPresent, rest] = [false, ''];

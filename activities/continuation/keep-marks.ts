@@ -48,10 +48,10 @@ export function createMarkKeeper({ records, now, marks, serves, hold }: Deps) {
     const marked = progressOf(state);
     const { marked: before, version = 0 } = trusted.get(uid) ?? {};
     // A store that was put back under a running worker must not erase the mark that tells of newer keys.
-    if (state.movedOn !== undefined || !isTrusted(state) || before === marked || state.version < version) return false;
-    await marks.write({ cluster: state.identity, allocation: state.allocation }, state);
+    if (state.movedOn !== undefined || !isTrusted(state) || state.version < version) return false;
+    if (before !== marked) await marks.write({ cluster: state.identity, allocation: state.allocation }, state);
     trusted.set(uid, { marked, version: state.version });
-    return true;
+    return before !== marked;
   };
 
   return {
@@ -59,8 +59,8 @@ export function createMarkKeeper({ records, now, marks, serves, hold }: Deps) {
     /** Holds a cluster that has moved on. Does nothing once the cluster has shown that it has not. */
     compare,
     /** Brings a cluster's mark up to date. Never rejects: an API that does not answer is reported elsewhere, and the next call retries. */
-    async update(uid: string): Promise<void> {
-      if (writing.has(uid)) return;
+    async update(uid: string, version: number): Promise<void> {
+      if (writing.has(uid) || trusted.get(uid)?.version === version) return;
       writing.add(uid);
       while (await write(uid).catch(() => false)) await delay(pauseMs, undefined, { ref: false });
       writing.delete(uid);

@@ -150,14 +150,19 @@ export function createWorkflowKeeper(deps: Deps) {
     const isInDoubt = !wasSure || stored.some(({ identity, version }) => version < (known.get(identity.uid) ?? 0));
     if (isInDoubt) marks.distrustAll();
     if (!wasSure) await deps.startOwn();
-    const isDue = async (id: string) => isInDoubt || !current.has(id) || failed.has(id) || (sure !== undefined && !((await hasWorkflow(id)) && sure.add(id)));
+    const isDue = async (id: string) =>
+      isInDoubt || !current.has(id) || failed.has(id) || (sure !== undefined && !((await hasWorkflow(id)) && sure.add(id)));
     const attendEach = (names: readonly string[], idOf: (name: string) => string, work: (name: string) => Promise<void>) =>
       inBatches(names, sideBySide, async (name) => {
         if (await isDue(idOf(name))) await work(name).catch(noteFailure(idOf(name)));
       });
     // An idle cluster whose workflow and record agree does nothing before it has been compared, so a start waits only for a few of them.
     const later = new Set(isInDoubt && isRunning ? findIdle(open, stored).slice(sideBySide) : []);
-    await attendEach(clusters.filter((name) => !later.has(name)), workflow.idOf, attendCluster);
+    await attendEach(
+      clusters.filter((name) => !later.has(name)),
+      workflow.idOf,
+      attendCluster,
+    );
     await attendEach(fleetNames, fleets.workflow.idOf, (name) => attend(fleets.workflow.idOf(name), () => continueFleet(fleets, name)));
     const others = open.filter(({ generation, type, workflowId }) => {
       // `continueCluster` ends older steps. This round ends only those that are left after their cluster was taken over.
@@ -176,7 +181,7 @@ export function createWorkflowKeeper(deps: Deps) {
     await inBatches([...deferred], few, async (name) => {
       if (isRunning && deferred.delete(name)) await attendCluster(name).catch(noteFailure(workflow.idOf(name)));
     });
-    for (const uid of seen.keys()) if (isRunning) void marks.update(uid);
+    for (const [uid, version] of seen) if (isRunning) void marks.update(uid, version);
   };
 
   const tryRound = (sure?: Set<string>): Promise<void> =>
@@ -216,7 +221,7 @@ export function createWorkflowKeeper(deps: Deps) {
     recorded({ identity: { uid }, version }: ClusterRecord): void {
       if (!isRunning) return;
       seen.set(uid, version);
-      void marks.update(uid);
+      void marks.update(uid, version);
     },
 
     async continueAll(): Promise<Report> {

@@ -13,7 +13,8 @@ import type { SecretBox } from '../store/secret-box.ts';
 const neverCompared = /\.(passwd|credentials|clientSecret|privateKey|templateObjects)$|\]\.Secret\/|^transitionVariables$/;
 
 /** True if a plan must not tell whether this text is the stored one. A file of one line is usually a token. */
-const couldBeGuessed = (path: string, text: string): boolean => neverCompared.test(path) || (path.endsWith('.content') && !text.trim().includes('\n'));
+const couldBeGuessed = (path: string, text: string): boolean =>
+  neverCompared.test(path) || (path.endsWith('.content') && !text.trim().includes('\n'));
 
 /**
  * Previews the manifest of a user who may only read. It downloads no chart and renders no template, because the manifest could then send the

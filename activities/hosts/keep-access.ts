@@ -29,6 +29,8 @@ type Deps = HostDeps &
 
 /** Number of hosts that are changed in parallel. */
 const sideBySide = 25;
+/** How long a list of the clusters serves further hosts. Most batches have nothing to do, and would cost less than the list. */
+const freshMs = 1000;
 /** Number of rounds between two reads of the clusters' volumes. A removal or deletion reads them too, if the API still answers then. */
 const roundsPerRead = 10;
 
@@ -86,8 +88,9 @@ export async function keepAccess(deps: Deps): Promise<void> {
     const entries = await inventory.list();
     if (entries.length === 0) return;
     const pools = await inventory.pools.list();
+    let [records, listedAt]: [readonly ClusterRecord[], number] = [[], -Infinity];
     for (let start = 0; start < entries.length; start += sideBySide) {
-      const records = await deps.records.list();
+      if (performance.now() - listedAt > freshMs) [records, listedAt] = [await deps.records.list(), performance.now()];
       const batch = entries.slice(start, start + sideBySide);
       await Promise.all(batch.map((entry) => tend(entry, records, pools).catch(report({ host: entry.host.name }))));
     }

@@ -15,7 +15,7 @@ export interface Store {
   /** Appends a line atomically, also when several processes append. Readers must skip empty lines and a truncated line. */
   appendLine(key: string, line: string): Promise<void>;
   delete(key: string): Promise<void>;
-  /** Lists keys that start with `prefix`, sorted. `without` names folders directly below a `prefix` that ends with a slash. */
+  /** Lists keys that start with `prefix`, sorted. `without` names folders one or two levels below a `prefix` that ends with a slash. */
   list(prefix: string, without?: ReadonlySetLike<string>): Promise<readonly string[]>;
 }
 

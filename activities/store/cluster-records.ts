@@ -82,6 +82,9 @@ export type ClusterRecords = {
 const VERSION_DIGITS = 12;
 /** Store key prefix of the index of clusters that have or once had alerts. */
 const ALERTED = 'alerted/';
+/** Folders of a cluster that a listing need not enter. */
+const withoutRecords = ['secrets', 'revisions', 'kubeconfigs', 'manifests', 'autoscaler', 'mirror'];
+
 const RECORD_KEY = /^clusters\/([a-z0-9-]+)\/records\/\d+\.json$/;
 
 /**
@@ -124,7 +127,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
   /** Clusters that have ended for good, so that a listing can skip their folders. The value is the time of their end, once it was read. */
   const ended = new Map<string, number | undefined>();
 
-  const listKeys = shareReads(async () => new Set(await store.list('clusters/', ended)));
+  const listKeys = shareReads(async () => new Set(await store.list('clusters/', new Set([...ended.keys(), ...withoutRecords]))));
 
   /** Returns the UID of each live cluster with the key of its newest record. */
   const listLive = async ({ withEnding = false } = {}) => {
@@ -132,7 +135,9 @@ export function createClusterRecords(store: Store): ClusterRecords {
     // The store lists keys in sorted order, so the last key of each cluster is its newest record.
     const newest = new Map([...keys].flatMap((key) => (RECORD_KEY.exec(key)?.slice(1) ?? []).map((uid) => [uid, key] as const)));
     const isDeleted = (uid: string): boolean => keys.has(tombstoneKey(uid));
-    for (const uid of newest.keys()) if (isDeleted(uid) && !keys.has(clusterKey(uid, 'secrets', 'pki'))) ended.set(uid, undefined);
+    await inBatches([...newest.keys()].filter(isDeleted), 100, async (uid) => {
+      if (!ended.has(uid) && (await store.get(clusterKey(uid, 'secrets', 'pki'))) === undefined) ended.set(uid, undefined);
+    });
     return [...newest].filter(([uid]) => !ended.has(uid) && (withEnding || !isDeleted(uid)));
   };
 

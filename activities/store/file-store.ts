@@ -97,7 +97,7 @@ async function listKeys(data: string, prefix: string, without?: ReadonlySetLike<
   const keys: string[] = [];
   const visit = async (parent: string): Promise<void> => {
     for (const entry of await readFolder(join(data, parent))) {
-      if (parent === prefix && without?.has(entry.name) === true) continue;
+      if (without?.has(entry.name) === true && parent.slice(prefix.length).split('/').length <= 2) continue;
       const key = `${parent}${entry.name}`;
       if (entry.isDirectory()) {
         if (key.startsWith(prefix) || prefix.startsWith(`${key}/`)) await visit(`${key}/`);

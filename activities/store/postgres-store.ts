@@ -48,7 +48,8 @@ const APPEND = `
 
 /** SQL query for the keys with the prefix $1. "~" is the upper bound, because it sorts after every character that a key may contain. */
 const LIST = `select key from slipway_values where key >= $1 and key < $1 || '~'
-  and split_part(substr(key, length($1) + 1), '/', 1) not in (select unnest($2::text[])) order by key`;
+  and split_part(substr(key, length($1) + 1), '/', 1) not in (select unnest($2::text[]))
+  and split_part(substr(key, length($1) + 1), '/', 2) not in (select unnest($2::text[])) order by key`;
 
 type ValueRow = { readonly value: Buffer; readonly lines: Buffer | null };
 

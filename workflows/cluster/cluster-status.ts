@@ -65,7 +65,8 @@ export class PublishedSummary {
   #version: number | undefined;
 
   withdrawOld({ version }: ClusterState): void {
-    if (version !== this.#version && readClusterView(workflowInfo().memo) !== undefined) upsertMemo({ [clusterSummaryKey]: undefined, [restsAtKey]: undefined });
+    if (version !== this.#version && readClusterView(workflowInfo().memo) !== undefined)
+      upsertMemo({ [clusterSummaryKey]: undefined, [restsAtKey]: undefined });
   }
 
   publish(state: ClusterState): void {

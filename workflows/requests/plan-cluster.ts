@@ -53,7 +53,8 @@ const { previewHosts, previewRoom } = proxyActivities<ReturnType<typeof createIn
 const { previewManifest } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...interactive, startToCloseTimeout: '5 minutes' });
 const { checkEncryptionChange } = proxyActivities<ReturnType<typeof createPlanActivities>>(once);
 
-const untried = "you may only read, so this plan has compared no password, key or Secret, and has tried no chart, cloud or check; the apply may do more, or refuse";
+const untried =
+  'you may only read, so this plan has compared no password, key or Secret, and has tried no chart, cloud or check; the apply may do more, or refuse';
 
 /** Previews a command without changing anything. Returns whether the cluster would accept it, and the steps that would follow. */
 export async function planCluster(given: PlanInput): Promise<ClusterPlan> {

@@ -24,7 +24,11 @@ async function openPreview() {
     mapSecrets(cluster, (value) => to('plain' in value ? value.plain : ''));
   const stored = convert(manifest('sync', 'hunter2'), (text) => ({ ref: deps.secrets.referenceTo('uid', text) }));
   const preview = (given: DesiredCluster) =>
-    previewForReader(deps, convert(given, (text) => ({ sealed: sealText(deps.box.publicKey, text, 'manifest') })), { uid: 'uid', stored });
+    previewForReader(
+      deps,
+      convert(given, (text) => ({ sealed: sealText(deps.box.publicKey, text, 'manifest') })),
+      { uid: 'uid', stored },
+    );
   return { stored, preview };
 }
 

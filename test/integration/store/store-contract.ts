@@ -106,8 +106,8 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
 
     test('a list leaves out the folders that it is told to', async () => {
       const store = await open();
-      for (const key of ['a/1/x', 'a/10/x', 'a/2/1/x', 'b/1/x']) await store.put(key, Buffer.from(key));
-      expect(await store.list('a/', new Set(['1']))).toEqual(['a/10/x', 'a/2/1/x']);
+      for (const key of ['a/1/x', 'a/10/x', 'a/2/1/x', 'a/2/3/1/x', 'b/1/x']) await store.put(key, Buffer.from(key));
+      expect(await store.list('a/', new Set(['1']))).toEqual(['a/10/x', 'a/2/3/1/x']);
     });
 
     const shapes = ['', '/', 'a//b', '/a', 'a/', '..', 'a/../b', './a'];
