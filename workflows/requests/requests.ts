@@ -1,4 +1,4 @@
-import { proxyActivities, scheduleActivity } from '@temporalio/workflow';
+import { proxyLocalActivities, proxyActivities, scheduleActivity } from '@temporalio/workflow';
 import type { createClusterReleaseActivities } from '../../activities/entry/release-activities.ts';
 import type { createAuditLogActivities } from '../../activities/entry/audit-log-activities.ts';
 import type { createBackupRequestActivities } from '../../activities/entry/backup-request-activities.ts';
@@ -42,10 +42,13 @@ type Requests = ReturnType<typeof createBackupRequestActivities> &
   ReturnType<typeof createSupportActivities>;
 
 const answering = proxyActivities<Requests>(interactive);
+/** For what `describe` asks. A local activity saves three of a request's five writes to Temporal's database. */
+const looking = proxyLocalActivities<Requests>({ startToCloseTimeout: '20 seconds', retry: { maximumAttempts: 2 } });
 const surveying = proxyActivities<Requests>(survey);
 const reading = proxyActivities<Requests>(transferOnce);
 
-export const { describeInstallation, observeCluster, planClusterRelease, readHistory, readRevisions, showPatchSchedule } = answering;
+export const { observeCluster } = looking;
+export const { describeInstallation, planClusterRelease, readHistory, readRevisions, showPatchSchedule } = answering;
 export const { listKubeconfigs, renderOidcKubeconfig, sealOidcKubeconfig, issueMachineAccess, readMachineLogs, readSoftware } = answering;
 export const { listHistories, readSpecification, revealSecrets } = answering;
 export const { admitCluster } = proxyActivities<Requests>(admission);
@@ -59,7 +62,7 @@ export const { listAuditLogs, readAuditLogPage } = answering;
 export const { changeBackupSchedule } = proxyActivities<Requests>({ ...interactive, startToCloseTimeout: '60 seconds' });
 
 export async function observeBackups(input: Parameters<Requests['observeBackups']>[0]): Promise<BackupFacts> {
-  const facts = await answering.observeBackups(input);
+  const facts = await looking.observeBackups(input);
   const { newest } = facts;
   if (newest?.kubernetesVersion === undefined) return facts;
   return { ...facts, ...(await judgeRecovery(input.cluster, { ...newest, kubernetesVersion: newest.kubernetesVersion })) };
