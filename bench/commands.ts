@@ -2,7 +2,7 @@
  * Times the commands and the typed client's calls with simulated clusters: on one small cluster, on one of 1000 Machines, and among many
  * clusters, deleted clusters and hosts. Each large scene is also timed at a tenth of its size.
  *
- *   npm run bench:commands -- [--only small|large|many] [--workers 997] [--clusters 500] [--tries 5] [--rollout 1] [--port 19390]
+ *   npm run bench:commands -- [--only small|large|many] [--workers 997] [--clusters 500] [--pool 3] [--tries 5] [--rollout 1] [--port 19390]
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { verbs } from '../cli/verbs.ts';
@@ -13,7 +13,7 @@ import { print, printTable, readFlags, removeOnSignals, say, writeResults } from
 import { openScene, type Scene } from './scene.ts';
 import { median } from './statistics.ts';
 
-const flags = readFlags({ only: '', workers: 997, clusters: 500, tries: 5, rollout: 0, port: 19_390 });
+const flags = readFlags({ only: '', workers: 997, clusters: 500, pool: 3, tries: 5, rollout: 0, port: 19_390 });
 
 type Times = Readonly<Record<string, number>>;
 
@@ -80,7 +80,7 @@ async function many(scene: Scene) {
   const create = async (all: readonly string[]): Promise<void> => {
     for (const part of Map.groupBy(all, (_, index) => Math.floor(index / 100)).values()) {
       const startedAt = performance.now();
-      await createClusters(scene.client, { names: part, parallel: 20 });
+      await createClusters(scene.client, { names: part, parallel: 20, workers: flags.pool });
       hundreds.push((performance.now() - startedAt) / 10 / part.length);
       say(`${part.at(-1)}: ${hundreds.at(-1)?.toFixed(0)} s for a hundred`);
     }

@@ -42,8 +42,9 @@ export async function openScene(port: number) {
     rollOut: () => time('apply', '-f', changed, '--yes'),
     /** Creates one more small cluster, and returns the seconds of its deletion. */
     async createAndDelete(): Promise<number> {
-      await createClusters(client, { names: ['passing'], parallel: 1, workers: 1 });
-      return time('delete', 'cluster', 'passing', '--yes');
+      const name = `passing-${Date.now()}`;
+      await createClusters(client, { names: [name], parallel: 1, workers: 1 });
+      return time('delete', 'cluster', name, '--yes');
     },
     async apply(workers: number): Promise<void> {
       // A /14 has a /24 for each of a thousand Nodes.

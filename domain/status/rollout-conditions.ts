@@ -6,6 +6,8 @@ import { concerns } from '../state/wait.ts';
 import { pauseOf, pauseReasons } from '../state/pause-cluster.ts';
 import { waitingAt } from '../holds/by-person.ts';
 import type { OwnerRollout } from './rollout-status.ts';
+import { ownerOfStep } from '../state/operations-of.ts';
+import { runningSteps } from '../state/plan-parts.ts';
 
 /**
  * Returns the conditions of an owner's rollout. Empty: no Machine is outdated, and the rollout is not paused.
@@ -25,7 +27,10 @@ function rollingOut(state: ClusterState, { role, name, updated, outdated, canary
   const isPaused = pauseOf(state, { role, name }) !== undefined;
   const waitsForApproval = APPROVAL_GATES.some((gate) => waitingAt(state, gate).some((each) => concerns(each, { role, name })));
   const held = holdUp?.cause?.type === 'window' ? 'WaitingForWindow' : 'HeldUp';
-  const reason = isPaused ? 'RolloutPaused' : waitsForApproval ? 'WaitingForApproval' : holdUp === undefined ? 'RollingOut' : held;
+  // A rollout that waits for a Machine which it is still making goes on as it should.
+  const goesOn =
+    holdUp === undefined || (holdUp.cause === undefined && runningSteps(state).some((step) => ownerOfStep(state, step).name === name));
+  const reason = isPaused ? 'RolloutPaused' : waitsForApproval ? 'WaitingForApproval' : goesOn ? 'RollingOut' : held;
   const progress = `${outdated} outdated, ${updated} up to date`;
   const first = canary === undefined ? [] : [`${canary} is the first Machine with the new template`];
   const since = holdUp?.since ?? currentOperation(state)?.startedAt;
