@@ -4,8 +4,29 @@ import type { Scene } from './scene.ts';
 
 /** Commands that this benchmark leaves out. They need real machines, a fault or a terminal, or have a benchmark of their own. */
 export const untimed: readonly string[] = [
-  ...['demo', 'setup', 'down', 'move', 'user', 'store', 'codec-server', 'create', 'adopt', 'release', 'recover', 'approve', 'cancel'],
-  ...['image', 'remediate', 'fence', 'breakfix', 'certs', 'etcd', 'logs', 'ssh', 'autoscaler', 'support-bundle'],
+  'demo',
+  'setup',
+  'down',
+  'move',
+  'user',
+  'store',
+  'codec-server',
+  'create',
+  'adopt',
+  'release',
+  'recover',
+  'approve',
+  'cancel',
+  'image',
+  'remediate',
+  'fence',
+  'breakfix',
+  'certs',
+  'etcd',
+  'logs',
+  'ssh',
+  'autoscaler',
+  'support-bundle',
 ];
 
 /** Returns a function for each timed call, which returns its seconds. Together they leave the cluster as it was. */

@@ -49,8 +49,9 @@ async function small(scene: Scene) {
   const rows = Object.entries(seconds).map(([name, each]) => [name, each.toFixed(3), (each / (seconds['node'] ?? 0)).toFixed(1)]);
   printTable(['ONE SMALL CLUSTER', 'SECONDS', 'STARTS OF NODE'], rows);
   const late = { cli: await times(() => scene.lateness('cli')), client: await times(() => scene.lateness('client')) };
-  for (const [name, all] of Object.entries(late))
+  for (const [name, all] of Object.entries(late)) {
     print(`the ${name} sees an operation's end at most ${Math.max(...all).toFixed(2)} s late`);
+  }
   return { seconds, late };
 }
 

@@ -41,7 +41,7 @@ export async function openScene(port: number) {
     plan: () => time('plan', '-f', changed),
     rollOut: () => time('apply', '-f', changed, '--yes'),
     /** Creates one more small cluster, and returns the seconds of its deletion. */
-    async createAndDelete(): Promise<number> {
+    createAndDelete: async (): Promise<number> => {
       const name = `passing-${Date.now()}`;
       await createClusters(client, { names: [name], parallel: 1, workers: 1 });
       return time('delete', 'cluster', name, '--yes');
@@ -72,8 +72,9 @@ export async function openScene(port: number) {
     async restartWorker(): Promise<number> {
       for (const name of ['worker', 'web-ui', 'temporal'] as const) {
         const record = runningRecord(localHome(env), name);
-        if (record !== undefined) process.kill(record.pid);
-        while (record !== undefined && isRunning(record)) await delay(50);
+        if (record === undefined) continue;
+        process.kill(record.pid);
+        while (isRunning(record)) await delay(50);
       }
       return time('up', '--port', String(port), '--ui-port', String(port + 1));
     },

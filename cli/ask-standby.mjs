@@ -14,12 +14,13 @@ const plainFlag = /^(-[ol].*|--(output|cluster|selector|no-headers|blocked|show-
 const longestSocket = 100;
 const takenWithinMs = 1000;
 
+const isPlain = (/** @type {string} */ word) => (word.startsWith('-') ? plainFlag.test(word) : !/^(kubeconfig|manifest)/i.test(word));
+
 /**
  * True for a command that prints no secret, writes no file, asks nothing, and ends by itself.
  * @param {readonly string[]} words
  */
 export function isForStandby([verb = '', ...rest]) {
-  const isPlain = (/** @type {string} */ word) => (word.startsWith('-') ? plainFlag.test(word) : !/^(kubeconfig|manifest)/i.test(word));
   return ['get', 'describe'].includes(verb) && rest.every(isPlain);
 }
 
@@ -53,13 +54,14 @@ function hasClosedServer() {
   }
 }
 
+const screenOf = (/** @type {Screen} */ { isTTY, columns }) => ({ isTTY, columns });
+
 /**
  * @param {string} code
  * @param {string[]} words
  * @returns {Promise<'answered' | 'declined' | 'absent'>} A standby declines while it is busy. One of another build declines and ends.
  */
 function ask(code, words) {
-  const screenOf = (/** @type {Screen} */ { isTTY, columns }) => ({ isTTY, columns });
   /** @type {Question} */
   const question = {
     code,

@@ -31,7 +31,8 @@ const commands = join(dist, 'commands');
 const program = join(dist, 'cli', 'main.js');
 const bundled = await bundleCommands({ program, to: commands });
 for (const path of new Set([...ofClient, ...bundled])) {
-  if (['cli', 'client'].some((folder) => path.startsWith(join(dist, folder, sep)))) rmSync(path);
+  // cli/bin.mjs imports its own .mjs files, before any bundle.
+  if (path.endsWith('.js') && ['cli', 'client'].some((folder) => path.startsWith(join(dist, folder, sep)))) rmSync(path);
 }
 writeFileSync(program, "import '../commands/main.mjs';\n");
 

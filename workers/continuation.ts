@@ -17,9 +17,11 @@ import { clusterWorkflowId, fleetWorkflowId } from '../workflows/contracts/messa
 import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
 import { acceptReaders } from './readers.ts';
 import { findNewestGeneration } from '../activities/store/store-identity.ts';
+import { restsAtKey } from '../workflows/contracts/cluster-summary.ts';
 
 const start: RunStart = {
   taskQueue: controlTaskQueue,
+  restsAtKey,
   generationOf: (taskQueue) => {
     const generation = generationOf(taskQueue);
     if (generation === undefined) return undefined;

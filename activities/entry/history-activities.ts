@@ -75,8 +75,9 @@ export function createHistoryActivities(deps: {
     }): Promise<Pick<ClusterRevision, 'revision' | 'desired'>> {
       const { uid } = await findIncarnation(name, undefined);
       const found = revision === undefined ? await records.load(uid) : (await records.listRevisions(uid, revision - 1))[0];
-      if (found !== undefined && found.revision === (revision ?? found.revision))
+      if (found !== undefined && found.revision === (revision ?? found.revision)) {
         return { revision: found.revision, desired: found.desired };
+      }
       throw new RevisionNotFoundError(`cluster ${name} has no revision ${revision}. To list them: slipway rollout history cluster/${name}`);
     },
 

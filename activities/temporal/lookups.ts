@@ -2,9 +2,8 @@ import { ScheduleNotFoundError, WorkflowFailedError, WorkflowNotFoundError, type
 import { optionalTsToMs } from '@temporalio/common';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import type { StepReport } from '../../domain/state/step.ts';
+import { reportIn, type StepReport } from '../../domain/state/step.ts';
 import type { ClusterSummary } from '../../domain/status/summarize-cluster.ts';
-import { reportIn } from '../../workflows/contracts/step-failure.ts';
 
 /** Returns the result of a call about a workflow or a schedule, or undefined if Temporal does not have it. */
 export async function ifFound<T>(call: Promise<T>): Promise<T | undefined> {

@@ -4,7 +4,6 @@ import { defined } from '../../api/defined.ts';
 import type { LastRun } from '../../domain/recovery/decide-continuation.ts';
 import { isJson, migrateWorkflowInput } from '../../stored/migrate.ts';
 import { ifFound } from './lookups.ts';
-import { restsAtKey } from '../../workflows/contracts/cluster-summary.ts';
 
 type HistoryPage = Awaited<ReturnType<Client['workflowService']['getWorkflowExecutionHistoryReverse']>>;
 type HistoryEvent = NonNullable<NonNullable<HistoryPage['history']>['events']>[number];
@@ -37,6 +36,8 @@ export type RunStart = {
   readonly generationOf: (taskQueue: string) => WorkflowRun['generation'] | undefined;
   readonly dataVersionOf: (taskQueue: string) => number;
   readonly taskQueue: string;
+  /** The memo key of `WorkflowRun.restsAt`. */
+  readonly restsAtKey: string;
   readonly searchAttributes: (workflowId: string) => SearchAttributePair[];
 };
 
@@ -73,7 +74,7 @@ export function createWorkflowRuns({ client, start }: { readonly client: Client;
           const generation = start.generationOf(taskQueue ?? '');
           const ids = { workflowId: execution?.workflowId ?? '', runId: execution?.runId ?? '', type: type?.name ?? '' };
           const dataVersion = start.dataVersionOf(taskQueue ?? '');
-          const [restsAt] = await decode([memo?.fields?.[restsAtKey] ?? []].flat()).catch(() => []);
+          const [restsAt] = await decode([memo?.fields?.[start.restsAtKey] ?? []].flat()).catch(() => []);
           if (generation !== undefined) found.push({ ...ids, generation, dataVersion, isOpen: true, restsAt });
         }
         ({ nextPageToken } = page);

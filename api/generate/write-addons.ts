@@ -42,10 +42,21 @@ export const writeAddons = (cluster: DesiredCluster, secret: WriteSecret): reado
     const { timeoutMs, ...options } = release.options;
     const spec = {
       clusterSelector,
-      ...{ repoURL, chartName, version, releaseName, namespace, reconcileStrategy },
-      options: { ...options, timeout: timeoutMs === undefined ? undefined : writeSeconds(timeoutMs / 1000) },
+      repoURL,
+      chartName,
+      version,
+      releaseName,
+      namespace,
+      reconcileStrategy,
+      options: {
+        ...options,
+        timeout: timeoutMs === undefined ? undefined : writeSeconds(timeoutMs / 1e3),
+      },
       credentials: { secret: login(`chart-${name}`, release.credentials) },
-      tlsConfig: { caSecret: authority(`chart-${name}`, release.caCertificates), insecureSkipTLSVerify },
+      tlsConfig: {
+        caSecret: authority(`chart-${name}`, release.caCertificates),
+        insecureSkipTLSVerify,
+      },
       valuesTemplate: valuesTemplate && secret(valuesTemplate),
     };
     return { kind: 'HelmChartProxy', name, metadata: { annotations: annotationsOf(release) }, body: { spec } };

@@ -36,12 +36,13 @@ const KEPT = new Set(['docker', 'inMemory', 'nodeProblemDetector', 'taints', 'ap
 /** Fields whose content belongs to the user. */
 const OPAQUE = new Set(['parameters', 'monitors', 'machines', 'pods']);
 
+const isBlank = (inner: unknown): boolean => typeof inner === 'object' && inner !== null && Object.keys(inner).length === 0;
+
 /** Leaves out empty maps and lists, which v1beta2 refuses. */
 const withoutBlanks = (value: unknown): unknown => {
   if (Array.isArray(value)) return value.map(withoutBlanks);
   if (!isMap(value)) return value;
   const fields = Object.entries(value).map(([key, inner]) => [key, OPAQUE.has(key) ? inner : withoutBlanks(inner)] as const);
-  const isBlank = (inner: unknown): boolean => typeof inner === 'object' && inner !== null && Object.keys(inner).length === 0;
   return Object.fromEntries(fields.filter(([key, inner]) => inner !== undefined && (KEPT.has(key) || !isBlank(inner))));
 };
 
@@ -68,8 +69,9 @@ const writeMachines = (cluster: DesiredCluster, secret: WriteSecret): readonly W
 
 const writeInfrastructure = ({ name, controlPlane, endpoint, selfFencing, failureDomains }: DesiredCluster): Written => {
   const { ssh, inMemory } = controlPlane.infrastructure;
-  if (ssh === undefined)
+  if (ssh === undefined) {
     return { kind: 'DevCluster', name, body: { spec: { backend: inMemory ? { inMemory: {} } : { docker: { failureDomains } } } } };
+  }
   const { host, port, ordered, onControlPlanes, loadBalancer } = endpoint ?? {};
   const spec = {
     controlPlaneEndpoint: host === undefined ? undefined : { host, port },

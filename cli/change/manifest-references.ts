@@ -60,7 +60,7 @@ export async function mayLackSecrets(needed: SecretsNeeded): Promise<boolean> {
 
 /** Fetches the secrets that `get manifest` has left in the store. */
 export async function fetchStored(files: readonly ManifestText[], needed: SecretsNeeded): Promise<ReadonlyMap<string, string>> {
-  const ids = files.flatMap(({ text, source = '' }) => (isUrl(source) ? [] : listStoredIds(text)));
+  const ids = files.flatMap(({ text, source }) => (isUrl(source) ? [] : listStoredIds(text)));
   if (ids.length === 0 || (await mayLackSecrets(needed))) return new Map();
   const [{ withTemporal }, { fetchStoredSecrets }] = await Promise.all([
     import('../with-temporal.ts'),

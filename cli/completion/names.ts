@@ -12,8 +12,9 @@ export async function fetchNames({ kind, cluster }: { readonly kind: NameKind; r
     if (kind === 'cluster') return listClusterNames(session);
     if (kind === 'host') return (await askInventory(session, 'listHosts', {})).map(({ host }) => host.name);
     if (kind === 'backup') return (await askBackups(session, 'listBackups', { cluster: cluster ?? '' })).backups.map(({ id }) => id);
-    if (kind === 'fleet')
+    if (kind === 'fleet') {
       return (await runWorkflow(session, { type: 'readFleet', idPrefix: 'fleets/list', input: { after: 0 } })).names ?? [];
+    }
     const summaries = cluster === undefined ? await listClusters(session) : [summarizeCluster(await fetchCluster(session, cluster))];
     return summaries.flatMap((summary) => namesIn(summary, kind));
   });

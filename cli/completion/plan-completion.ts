@@ -146,8 +146,9 @@ function completeArgument(argument: Argument, { operands, cluster }: Place, curr
   const name = argument.name();
   switch (name) {
     case 'kind': {
-      if (prefix === '')
+      if (prefix === '') {
         return oneOf(['clusters', 'machinedeployments', 'machines', 'operations', 'hosts', 'backups', 'kubeconfig', 'manifest']);
+      }
       const kind = kindOf(prefix.slice(0, -1));
       return kind === undefined ? nothing : namesOf(kind, prefix, cluster);
     }

@@ -36,6 +36,7 @@ export function showLeftClusters({ removedClusters: removed, otherClusters: othe
     })),
     ...(others.length === 0 ? [] : [{ lead: '  ', text: `Running, but not in the files: ${nameSome(others, 20)}` }]),
   ];
-  if (notes.length > 0 && (output === 'table' || output === 'wide'))
+  if (notes.length > 0 && (output === 'table' || output === 'wide')) {
     writeData(renderPlanNotes(notes, colorsFor(process.stdout), { output }));
+  }
 }

@@ -32,6 +32,8 @@ export type ClusterCommands = Pick<ClusterIncarnation, 'uid' | 'deletedAt'> & {
 /** Most entries of all clusters in one answer. With their texts cut short they fit into a payload. */
 const maxEntries = 5_000;
 
+const shorten = ({ changes, ...entry }: JournalEntry) => cutTexts({ ...entry, ...defined({ changes: changes?.slice(0, 5) }) }, 500);
+
 /** Keeps the newest entries of all clusters since a time, and those of what has not ended. */
 export function selectNewest(all: readonly ClusterCommands[], { since, limit }: { readonly since: number; readonly limit: number }) {
   const wanted = all.flatMap(({ entries, open }) => {
@@ -41,7 +43,6 @@ export function selectNewest(all: readonly ClusterCommands[], { since, limit }: 
     );
   });
   const kept = new Set(wanted.toSorted((a, b) => b.at - a.at).slice(0, Math.min(limit, maxEntries)));
-  const shorten = ({ changes, ...entry }: JournalEntry) => cutTexts({ ...entry, ...defined({ changes: changes?.slice(0, 5) }) }, 500);
   const clusters = all.map((each) => ({ ...each, entries: each.entries.filter((entry) => kept.has(entry)).map(shorten) }));
   return { clusters: clusters.filter(({ entries }) => entries.length > 0), hasEarlier: kept.size < wanted.length };
 }

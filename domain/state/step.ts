@@ -163,6 +163,14 @@ export type Step = {
   readonly evidence?: string;
 };
 
+/** Returns the report that a blocked step's workflow fails with. Undefined: it has ended without one, as when it was terminated. */
+export function reportIn(error: unknown): StepReport | undefined {
+  const cause = error instanceof Error ? error.cause : undefined;
+  return cause instanceof Error && 'details' in cause && Array.isArray(cause.details) ? cause.details.find(isReport) : undefined;
+}
+
+const isReport = (value: unknown): value is StepReport => typeof value === 'object' && value !== null && 'stepId' in value;
+
 export type StepReport<Result = object> = {
   readonly stepId: string;
   readonly generation: number;

@@ -38,8 +38,9 @@ export function findOutage(state: ClusterState): Omit<Outage, 'endedAt'> | undef
 /** Notes the beginning or the end of an outage, for the history. */
 export function recordOutage(state: ClusterState, now: number): ClusterState {
   const [found, { outage: last }] = [findOutage(state), state];
-  if (last !== undefined && last.endedAt === undefined)
+  if (last !== undefined && last.endedAt === undefined) {
     return found === undefined ? { ...state, outage: { ...last, endedAt: now } } : state;
+  }
   return found === undefined ? state : { ...state, outage: { ...found, since: Math.max(found.since, last?.endedAt ?? 0) } };
 }
 

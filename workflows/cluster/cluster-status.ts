@@ -65,8 +65,9 @@ export class PublishedSummary {
   #version: number | undefined;
 
   withdrawOld({ version }: ClusterState): void {
-    if (version !== this.#version && readClusterView(workflowInfo().memo) !== undefined)
+    if (version !== this.#version && readClusterView(workflowInfo().memo) !== undefined) {
       upsertMemo({ [clusterSummaryKey]: undefined, [restsAtKey]: undefined });
+    }
   }
 
   publish(state: ClusterState): void {

@@ -2,7 +2,7 @@ import { workflowInfo, getExternalWorkflowHandle, isCancellation, log } from '@t
 import { isOneActivity } from '../../domain/plan/one-activity.ts';
 import { recordStarted } from '../../domain/progress/record-started.ts';
 import { type PlannedStep, runningSteps } from '../../domain/state/plan-parts.ts';
-import type { Step } from '../../domain/state/step.ts';
+import { reportIn, type Step } from '../../domain/state/step.ts';
 import { stepInput } from '../../domain/steps/step-input.ts';
 import { plannedId } from '../../domain/steps/step-kinds.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
@@ -12,7 +12,6 @@ import type { ShortSteps } from './short-steps.ts';
 import { startWhenFree, type StepHandle } from './start-when-free.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { skipSignal } from '../contracts/messages.ts';
-import { reportIn } from '../contracts/step-failure.ts';
 
 /** Starts steps in parallel. Waits until Temporal has created each child workflow, so that none is lost in a continue-as-new. */
 export async function startSteps(inbox: ClusterInbox, steps: readonly PlannedStep[], shortSteps: ShortSteps): Promise<void> {

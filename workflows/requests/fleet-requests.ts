@@ -66,11 +66,12 @@ export async function planClusters({
 
 /** Stores the manifests with their secrets and charts, so that every wave gets the same ones, however late its turn comes. */
 export async function admitClusters({ manifests }: Manifests) {
-  const admit = async (manifest: DesiredCluster) => {
-    const { desired, placement } = await admitCluster({ desired: manifest });
-    return { name: desired.name, placement, stored: await storeManifest({ uid: placement.uid, desired }) };
-  };
-  return Promise.all(manifests.map(admit));
+  return Promise.all(
+    manifests.map(async (manifest) => {
+      const { desired, placement } = await admitCluster({ desired: manifest });
+      return { name: desired.name, placement, stored: await storeManifest({ uid: placement.uid, desired }) };
+    }),
+  );
 }
 
 /** Reads a fleet whose workflow has ended. Without a name, or if there is no such fleet, returns the names of those that exist. */

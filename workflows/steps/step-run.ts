@@ -1,4 +1,4 @@
-import { CancellationScope, getExternalWorkflowHandle, log, setCurrentDetails, setHandler } from '@temporalio/workflow';
+import { ApplicationFailure, CancellationScope, getExternalWorkflowHandle, log, setCurrentDetails, setHandler } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { StepReport, StepKind } from '../../domain/state/step.ts';
 import type { StepContext } from '../../domain/steps/step-input.ts';
@@ -6,7 +6,6 @@ import { renderStepDetails } from '../details/step-details.ts';
 import { clusterWorkflowId, followSignal, retriedSignal, skipSignal, stepQuery, stepReportSignal } from '../contracts/messages.ts';
 import { performStep, StepProgress, type StepBody } from './perform-step.ts';
 import { SkippedPhases } from './skipped-phases.ts';
-import { failureOf } from '../contracts/step-failure.ts';
 
 /**
  * Runs a step as a child workflow and returns its report. On request it also sends the report by signal, because a cluster workflow no
@@ -30,13 +29,14 @@ export async function runStep<Kind extends StepKind>(
   const report = await performStep<Kind>(input, body, {
     progress,
     skips,
-    show: (outcome) => setCurrentDetails(renderStepDetails({ phases: progress.phases, ...defined({ outcome }) })),
+    show: (end) => setCurrentDetails(renderStepDetails({ phases: progress.phases, ...defined({ outcome: end }) })),
     tell: (joined) => signalReport(input, joined),
   });
   // After a continue-as-new, the cluster workflow asks for the result by signal. If its request comes too late, it reads this workflow's
   // return value instead.
   if (isFollowed) await signalReport(input, report);
-  if (report.outcome.kind === 'blocked') throw failureOf(report, report.outcome.evidence);
+  const { outcome } = report;
+  if (outcome.kind === 'blocked') throw ApplicationFailure.nonRetryable(outcome.evidence.message, outcome.evidence.error, report);
   return report;
 }
 

@@ -18,10 +18,11 @@ function manifest(command: string, token: string): DesiredCluster {
   };
 }
 
+const convert = (cluster: DesiredCluster, to: (text: string) => { ref: string } | { sealed: string }) =>
+  mapSecrets(cluster, (value) => to('plain' in value ? value.plain : ''));
+
 async function openPreview() {
   const deps = await openTestStore();
-  const convert = (cluster: DesiredCluster, to: (text: string) => { ref: string } | { sealed: string }) =>
-    mapSecrets(cluster, (value) => to('plain' in value ? value.plain : ''));
   const stored = convert(manifest('sync', 'hunter2'), (text) => ({ ref: deps.secrets.referenceTo('uid', text) }));
   const preview = (given: DesiredCluster) =>
     previewForReader(

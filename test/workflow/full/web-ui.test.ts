@@ -160,8 +160,5 @@ test("after a repair, the cluster's page says what was done and links to the ste
     .getByRole('link', { name: `machine/${machine}/repair` })
     .waitFor();
   await ui().open(`cluster/demo/machine/${machine}/repair`, 'user-metadata');
-  await ui()
-    .metadata('Current Details')
-    .getByRole('heading', { name: /^Done: restarted/ })
-    .waitFor();
+  expect(await ui().metadata('Current Details').getByRole('heading').innerText()).toMatch(/^Done: restarted/);
 });

@@ -58,13 +58,11 @@ const pool = fc.record(
     isInPlace: fc.boolean(),
     deletePolicy: fc.constantFrom('Newest', 'Oldest'),
     rollout: fc.constantFrom<DeploymentRollout>(
-      ...[
-        {},
-        { maxSurge: 0, maxUnavailable: 1 },
-        { maxSurge: 2 },
-        { maxSurge: 1, maxUnavailable: 1 },
-        { maxSurge: '10%' as const, maxUnavailable: 2 },
-      ],
+      {},
+      { maxSurge: 0, maxUnavailable: 1 },
+      { maxSurge: 2 },
+      { maxSurge: 1, maxUnavailable: 1 },
+      { maxSurge: '10%' as const, maxUnavailable: 2 },
     ),
   } satisfies { [Field in keyof Pool]: fc.Arbitrary<Pool[Field]> },
   { requiredKeys: ['replicas', 'isInPlace', 'rollout'] },

@@ -21,6 +21,10 @@ const cells = (table: string) =>
     .slice(1, -1)
     .map((line) => line.split(/ {3,}/));
 const listed = (state: ClusterState, at = now) => cells(renderClusters([viewCluster(state)], { wide: false, now: at }))[0]?.slice(2, 6);
+const column = (state: ClusterState) => cells(renderMachines(viewMachines(state), { wide: false, now })).map((row) => row[5]);
+
+const outages = (...states: readonly ClusterState[]) =>
+  assembleHistory({ name: 'demo', journal: states.flatMap((state) => journalOf(state)) }).filter(({ kind }) => kind === 'outage');
 
 describe('the lists', () => {
   test.for([
@@ -41,7 +45,6 @@ describe('the lists', () => {
   });
 
   test('say why a Machine is not available, and do not guess about workers during an outage', () => {
-    const column = (state: ClusterState) => cells(renderMachines(viewMachines(state), { wide: false, now })).map((row) => row[5]);
     expect(column(stopped('cp-2'))).toEqual(['True', 'False (MachineLost)', 'True', 'True']);
     expect(column(withoutQuorum).slice(2)).toEqual(['False (QuorumLost)', 'Unknown (QuorumLost)']);
   });
@@ -73,8 +76,6 @@ test('an outage is one item of the history, from its beginning to its end, altho
   const began = recordOutage(withoutQuorum, now + 1);
   const later = recordOutage({ ...began, health: { lost: [], unseen: 'refused', apiSilentSince: now + 20 } }, now + 20);
   const ended = recordOutage({ ...later, health: { lost: [] } }, now + 90);
-  const outages = (...states: readonly ClusterState[]) =>
-    assembleHistory({ name: 'demo', journal: states.flatMap((state) => journalOf(state)) }).filter(({ kind }) => kind === 'outage');
   expect(outages(began)).toMatchObject([{ startedAt: now, outcome: 'running' }]);
   expect(outages(began, later, ended)).toMatchObject([
     { startedAt: now, endedAt: now + 90, reason: 'QuorumLost: etcd has lost its majority' },
