@@ -54,7 +54,8 @@ function combine(documents: readonly z.infer<typeof document>[]): readonly unkno
 
 test.for(examples)('manifest $number of $page is read without an error or a warning', async ({ page, text }) => {
   const filledIn = text.replace(/\|\s+-+BEGIN CERTIFICATE.*END CERTIFICATE-+/s, JSON.stringify(rootCertificates[0]));
-  const items = combine([otherManifests[page] ?? onHosts, filledIn].flatMap(documentsOf));
+  const isWhole = /classRef: \{name: \w+-v1\}/.test(text);
+  const items = combine([isWhole ? '' : (otherManifests[page] ?? onHosts), filledIn].flatMap(documentsOf));
   const result = await parseFiles([{ source: page, text: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) }], async () => [], {
     readReference: () => 'value',
   });
