@@ -1,4 +1,3 @@
-import { stringify } from 'yaml';
 import { apiVersionOf, type Kind } from '../kinds.ts';
 import type { Fields } from '../generate/generated-forms.ts';
 
@@ -121,13 +120,9 @@ export const BUILT_IN_CLASSES: readonly string[] = Object.keys(DEFINITIONS);
 /** Begins the name by which messages call the file of a built-in class. */
 export const BUILT_IN_SOURCE = 'the built-in class';
 
-/** Returns a built-in class with its templates, as YAML. Undefined: there is none of this name. */
-export const printClass = (name: string): string | undefined => {
-  const definition = Object.hasOwn(DEFINITIONS, name) ? DEFINITIONS[name] : undefined;
-  return definition && writeClass(name, definition).map(print).join('---\n');
-};
-
-const print = (fields: Fields): string => stringify(fields, { aliasDuplicateObjects: false, lineWidth: 0 });
+/** Returns a built-in class with its templates. Empty: there is none of this name. */
+export const listClassDocuments = (name: string): readonly Fields[] =>
+  Object.entries(DEFINITIONS).flatMap(([each, definition]) => (each === name ? writeClass(name, definition) : []));
 
 const writeClass = (name: string, { kinds, specs, variables, named }: Definition): readonly Fields[] => {
   const [ofInfrastructure, ofControlPlane] = [apiVersionOf('DevCluster', 'v1beta2'), apiVersionOf('KubeadmControlPlane', 'v1beta2')];

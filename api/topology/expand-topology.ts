@@ -20,7 +20,8 @@ import { applyPatches, checkPatches, type TemplateSlot, type TemplateUse } from 
 import { checkHealthCheck, checkHolds, fieldOf } from './settings.ts';
 import { readAllVariables } from './variables.ts';
 import { instantiate, writeCluster, writeControlPlane, writeDeployment, writePool } from './write-objects.ts';
-import { BUILT_IN_CLASSES, BUILT_IN_SOURCE, printClass } from './built-in-classes.ts';
+import { BUILT_IN_CLASSES, BUILT_IN_SOURCE } from './built-in-classes.ts';
+import { printClass } from './print-class.ts';
 
 /** Matches the kinds that only a class can use. */
 const OF_CLASS = /^(ClusterClass|KubeadmControlPlaneTemplate|(Docker|Dev|SSH|OpenStack)(Cluster|MachinePool)Template)$/;
@@ -65,7 +66,7 @@ export const expandTopologies = async (read: ReadDocuments, render: RenderTempla
 const readBuiltInClass = (cluster: Traced, classes: readonly Traced[]): readonly Traced[] => {
   const { text: name } = fieldOf(cluster.at('spec', 'topology'), 'classRef.name');
   if (classes.some((each) => each.at('metadata', 'name').text === name) || !BUILT_IN_CLASSES.includes(name)) return [];
-  const read = () => readDocuments(printClass(name) ?? '', `${BUILT_IN_SOURCE} ${name}`).documents.map((document) => trace(document));
+  const read = () => readDocuments(printClass(name), `${BUILT_IN_SOURCE} ${name}`).documents.map((document) => trace(document));
   return builtIn.getOrInsertComputed(name, read);
 };
 

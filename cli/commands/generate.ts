@@ -4,7 +4,7 @@ import { addGenerateFlags, generateFrom, readClusterFlags, type ClusterFlags, ty
 import type { TenantFlags } from '../arguments/tenant-flags.ts';
 import { collectArgument } from '../flags.ts';
 import { writeStory, writeDocument } from '../terminal.ts';
-import { BUILT_IN_CLASSES, printClass } from '../../api/topology/built-in-classes.ts';
+import { BUILT_IN_CLASSES } from '../../api/topology/built-in-classes.ts';
 
 export function register(command: Command): void {
   command.description("Prints manifests of Cluster API's kinds.");
@@ -25,7 +25,7 @@ export function register(command: Command): void {
     .addArgument(new Argument('<name>', "the class's name").choices(BUILT_IN_CLASSES))
     .summary('print a built-in ClusterClass with its variables')
     .description('Prints a built-in ClusterClass with its templates. To change it, give the copy another name.')
-    .action((name: string) => writeDocument(printClass(name) ?? ''));
+    .action(async (name: string) => writeDocument((await import('../../api/topology/print-class.ts')).printClass(name)));
   command
     .command('addon')
     .addArgument(new Argument('<name>', "the add-on's recipe").choices(listRecipes()))

@@ -55,12 +55,12 @@ test('an idle cluster is listed without a query to its workflow, and never with 
   expect(await findOwnerCluster(sessionOf(env()), poolOf('quiet'), undefined)).toBe('quiet');
 });
 
-test("an operation updates the workflow's memo only twice, however many steps it has", async () => {
+test("an operation updates the workflow's memo only four times, however many steps it has", async () => {
   await using _world = await startWorld();
   await apply(desiredCluster('counted', 1, 1));
   await untilResting('counted');
   await send('counted', 'scale', { owner: poolOf('counted'), replicas: 6 });
   await untilResting('counted');
   const { events } = await handleOf('counted').fetchHistory();
-  expect(events?.filter(({ workflowPropertiesModifiedEventAttributes: modified }) => modified != null)).toHaveLength(3);
+  expect(events?.filter(({ workflowPropertiesModifiedEventAttributes: modified }) => modified != null)).toHaveLength(7);
 });

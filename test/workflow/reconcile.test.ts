@@ -54,7 +54,7 @@ describe("a step whose result never reached the cluster's workflow", () => {
     world.failing.set('waitForNode', kubeadmFailure);
     const { state, stepId } = await loseEntityDuring(world, 'sad', 'waitForApiServer');
     world.hanging.clear();
-    await env().client.workflow.getHandle(stepId).result();
+    await expect(env().client.workflow.getHandle(stepId).result()).rejects.toMatchObject({ cause: { type: 'KubeadmFailedError' } });
     await startAgain('sad', state);
     const blocked = await until('sad', (now) => operationOf(now).phase === 'Blocked');
     expect(operationOf(blocked).evidence?.at).toBe(`${stepId}: Node ready`);

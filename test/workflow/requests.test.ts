@@ -87,7 +87,7 @@ test('a request from the CLI fails quickly instead of retrying for long', async 
   world.failing.set('observeCluster', () => new Error('the engine does not answer'));
   const options = { workflowId: 'request/patience', taskQueue: controlTaskQueue, args: [{ cluster }] };
   await expect(env().client.workflow.execute('observeCluster', options)).rejects.toMatchObject({
-    cause: { cause: { message: 'the engine does not answer' } },
+    cause: { message: 'the engine does not answer' },
   });
   expect(countCalls(world, 'observeCluster')).toBe(2);
 });

@@ -140,7 +140,7 @@ test('a rollout waits at its approval gate, and can be undone while it waits', a
   );
   expect((await send(name, 'undo', { ...changeRequest })).result).toBe('unchanged');
   // Applying the old manifest again is refused, because it would silently bring back the change that was rolled back.
-  await expect(world.apply(withChangedPools(first))).rejects.toMatchObject(refusedAs('Conflict', '--force overrides that'));
+  await expect(world.apply(withChangedPools(first))).rejects.toMatchObject(refusedAs('Conflict', '--force overrides it'));
   expect((await ask('readRevisions', { name })).revisions.at(-1)).toMatchObject({ revision: 3, actor, reason: 'it was worse' });
   expect((await journal(name)).filter(({ action }) => action === 'approve after-canary')).toHaveLength(2);
   expect(operationOf(back).changes?.[0]).toBe('back to revision 1');

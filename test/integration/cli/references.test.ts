@@ -35,7 +35,7 @@ const CLOUDS = [
 ] as const;
 
 async function generate({ variable, flags }: (typeof CLOUDS)[number] = CLOUDS[0]): Promise<string> {
-  const { code, stdout } = await slipway(['generate', 'cluster', 'prod', ...flags], { env: { [variable]: TOKEN } });
+  const { code, stdout } = await slipway(['generate', 'cluster', 'prod', '--long', ...flags], { env: { [variable]: TOKEN } });
   expect(code).toBe(0);
   return stdout;
 }

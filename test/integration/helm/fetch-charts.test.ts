@@ -129,7 +129,7 @@ test("a valuesTemplate sees Cluster API's objects, with Go's and Sprig's functio
   const template = `{{ range .Cluster.spec.clusterNetwork.pods.cidrBlocks }}{{ . }}{{ end }} {{ eq .Cluster.spec.controlPlaneEndpoint.port 6443 }}
 {{ semverCompare ">=1.34" .ControlPlane.spec.version }} {{ .Cluster.metadata.annotations.note | upper }}`;
   const data = valuesData({ ...cluster, metadata }, trialAssigned);
-  expect(await renderTemplate(withHelm, template, data, new AbortController().signal)).toBe('192.168.0.0/16 true\ntrue }} "Ü" \\ {{\n');
+  expect(await renderTemplate(withHelm, template, data, new AbortController().signal)).toBe('10.244.0.0/16 true\ntrue }} "Ü" \\ {{\n');
 });
 
 test.for([

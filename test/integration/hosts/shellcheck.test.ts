@@ -63,6 +63,7 @@ import { orderScript, selfFenceScripts } from '../../../domain/guard/self-fence-
 import { shutdownScripts } from '../../../domain/guard/shutdown-scripts.ts';
 import { readFilesScript } from '../../../domain/hosts/kubeadm-look-scripts.ts';
 import * as moving from '../../../domain/move/move-scripts.ts';
+import { crashesScript, podLogScript } from '../../../domain/kubeadm/pod-logs.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
@@ -139,6 +140,8 @@ const rendered = {
   cleanAfterUseScript: balancer.cleanAfterUseScript({ user }),
   cleanScript: cleanScript({ user }),
   connectScript: connectScript('192.0.2.11', [site]),
+  crashesScript: crashesScript(10),
+  podLogScript: podLogScript('etcd', 10) ?? '',
   countEncryptedScript: countEncryptedScript(['/registry/secrets/']),
   discardSnapshotScript: discardSnapshotScript(id),
   findHolderScript: balancer.findHolderScript(address),

@@ -5,9 +5,10 @@ import { generateManifest, type GenerateOptions } from '../../../api/generate/ma
 import { generateShortManifest } from '../../../api/generate/short-manifest.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseFiles } from '../../../api/read/parse-files.ts';
-import { BUILT_IN_CLASSES, printClass } from '../../../api/topology/built-in-classes.ts';
+import { BUILT_IN_CLASSES } from '../../../api/topology/built-in-classes.ts';
 import { mergeApply } from '../../../domain/commands/merge-apply.ts';
 import { withoutMarks } from '../../../domain/state/new-cluster.ts';
+import { printClass } from '../../../api/topology/print-class.ts';
 
 async function read(text: string): Promise<DesiredCluster> {
   const result = await parseFiles([{ source: 'lab.yaml', text }], () => Promise.reject(new Error('a built-in class needs no helm')), {

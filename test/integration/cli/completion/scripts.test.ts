@@ -55,7 +55,7 @@ describe('completion in bash', () => {
 
   it.each([
     [['g'], ['generate', 'get']],
-    [['get', 'm'], ['machines']],
+    [['get', 'o'], ['operations']],
     [['get', 'clusters', '--out'], ['--output']],
     [['get', 'clusters', '--output', '=', 'ya'], ['yaml']],
     [
