@@ -42,7 +42,7 @@ export const slowParts = {
   'compose-upgrade': full('compose/upgrade', 'compose/deploy'),
   creates: full('create-under-faults', 'endings', 'manifest-fields'),
   kills: full('kill-worker', 'stopped-leader'),
-  outages: full('outages'),
+  outages: full('outages', 'daily-use'),
   scales: full('scale', 'autoscaler'),
   // Runs alone, because five control planes use all of two cores.
   'five-control-planes': full('scale-1-3-5-3-1'),

@@ -13,7 +13,8 @@ import { ClusterNotFoundError, RevisionNotFoundError } from '../runtime/request-
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
-import type { ClusterRevision } from '../../stored/cluster-record.ts';
+import { stateOf, type ClusterRevision } from '../../stored/cluster-record.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
 
 const sideBySide = 100;
 /** A delete ends this long after its tombstone at most, unless it is interrupted. */
@@ -21,7 +22,7 @@ const endingMs = 60_000;
 
 /** Reads a cluster's history from the store. The history outlives both the cluster and Temporal's retention period. */
 export function createHistoryActivities(deps: {
-  readonly records: Pick<ClusterRecords, 'load' | 'list' | 'listEnded' | 'listByName' | 'readJournal' | 'listRevisions'>;
+  readonly records: Pick<ClusterRecords, 'load' | 'findByName' | 'list' | 'listEnded' | 'listByName' | 'readJournal' | 'listRevisions'>;
 }) {
   const { records } = deps;
   const findIncarnation = async (name: string, wanted: string | undefined) => {
@@ -63,6 +64,12 @@ export function createHistoryActivities(deps: {
       const { name, uid: wanted, ...page } = request;
       const { uid, clusters } = await findIncarnation(name, wanted);
       return { ...pageOf(await records.readJournal(uid), page), uid, clusters };
+    },
+
+    /** Returns the stored states of those clusters that exist. A query would make the worker replay each workflow that it has not cached. */
+    async readStates({ names }: { names: readonly string[] }): Promise<readonly ClusterState[]> {
+      const found = await Promise.all(names.map((name) => records.findByName(name)));
+      return found.flatMap((record) => (record && stateOf(record)) ?? []);
     },
 
     /** Returns a revision of a cluster, by default the newest. @throws ClusterNotFoundError, RevisionNotFoundError */

@@ -9,7 +9,7 @@ import {
 } from '../../domain/version/running-software.ts';
 import type { ViewFormat } from './list-views.ts';
 import { withTemporal } from '../with-temporal.ts';
-import { listClusters, fetchCluster } from '../../client/temporal/clusters.ts';
+import { listClusterNames, fetchCluster } from '../../client/temporal/clusters.ts';
 import { writeValue } from '../output.ts';
 import { writeData, writeStory } from '../terminal.ts';
 import { renderTable } from '../render/table.ts';
@@ -39,10 +39,14 @@ type SoftwareView = RunningSoftware & {
 /** Prints what runs on each Machine beside what is wanted. */
 export async function listSoftware(clusters: readonly string[], { output, headers }: ViewFormat): Promise<void> {
   const items = await withTemporal(async (session) => {
-    const names = clusters.length > 0 ? clusters : (await listClusters(session)).map(({ cluster }) => cluster.name);
-    const read = (name: string) => fetchCluster(session, name).then((state) => readSoftware(session, state, state.machines));
+    const fetchStates = (names: readonly string[]) =>
+      clusters.length > 0
+        ? Promise.all(names.map((name) => fetchCluster(session, name)))
+        : runWorkflow(session, { type: 'readStates', idPrefix: 'clusters/states', input: { names } });
     const views = [];
-    for (const batch of split(names, clustersAtOnce)) views.push(...(await Promise.all(batch.map(read))));
+    for (const batch of split(clusters.length > 0 ? clusters : await listClusterNames(session), clustersAtOnce)) {
+      views.push(...(await Promise.all((await fetchStates(batch)).map((state) => readSoftware(session, state, state.machines)))));
+    }
     return views.flat();
   });
   if (output === 'json' || output === 'yaml') return writeValue({ kind: 'List', items }, output);

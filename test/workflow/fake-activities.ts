@@ -321,6 +321,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
       return { uid: `uid-${name}`, revisions: [], leftOut: 0, ...(undo === undefined ? {} : { undo: undo.current }) };
     },
     readSpecification: async () => Promise.reject(ApplicationFailure.nonRetryable('the fake activities keep no revisions')),
+    readStates: async () => [],
     revealSecrets: sealed('revealSecrets'),
     collectSupport: sealed('collectSupport'),
     lookUpCluster: async () => {

@@ -57,6 +57,7 @@ export const requestKinds = {
   readRevisions: 'read',
   readSoftware: 'read',
   readSpecification: 'read',
+  readStates: 'read',
   recoverLostCluster: 'change',
   recoverOntoNew: 'change',
   rehearseManifest: 'change',

@@ -50,7 +50,7 @@ const reading = proxyActivities<Requests>(transferOnce);
 export const { observeCluster } = looking;
 export const { describeInstallation, planClusterRelease, readHistory, readRevisions, showPatchSchedule } = answering;
 export const { listKubeconfigs, renderOidcKubeconfig, sealOidcKubeconfig, issueMachineAccess, readMachineLogs, readSoftware } = answering;
-export const { listHistories, readSpecification, revealSecrets } = answering;
+export const { listHistories, readSpecification, readStates, revealSecrets } = answering;
 export const { admitCluster } = proxyActivities<Requests>(admission);
 export const { collectSupport } = proxyActivities<Requests>(once);
 
