@@ -88,9 +88,9 @@ async function many(scene: Scene) {
   };
   const few = Math.round(flags.clusters / 10);
   await create(names.slice(0, few));
+  await addHosts(scene, 2 * few);
   const withoutDeleted = await scene.coresAtRest();
   const deleted = await addDeletedClusters(scene, 10 * few);
-  await addHosts(scene, 2 * few);
   const tenth = await timeCalls(scene);
   await deleted.addMore(10 * (flags.clusters - few));
   const withDeleted = await scene.coresAtRest();

@@ -251,6 +251,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   observeCluster: asked,
   listHistories: asked,
   readSpecification: asked,
+  readStates: asked,
   revealSecrets: asked,
   storeManifest: asked,
   loadManifest: { not: 'only reads a document of the store' },
