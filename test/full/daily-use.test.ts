@@ -30,9 +30,10 @@ test('a short manifest makes a cluster whose pool is relabelled in place, and wh
   await edit('s/--allow-privileged/--allow-privilegd/');
   const options = { timeoutMs: 180_000 };
   await untilTrue('status to fail', async () => (await run(['status'])).stdout.includes(`api/${cluster}`), options);
-  const [described, listed] = [await succeed(['describe', cluster]), await succeed(['get', 'clusters'])];
-  note(`${described}${listed}`);
-  expect([described, listed]).toEqual([expect.stringContaining('unknown flag: --allow-privilegd'), expect.stringContaining('False (')]);
+  expect(await succeed(['get', 'clusters'])).toContain('False (APIServerDown)');
+  // The old API server takes half a minute to end.
+  const isExplained = async () => (await succeed(['describe', cluster])).includes('unknown flag: --allow-privilegd');
+  await untilTrue('the last lines of the API server', isExplained, options);
   expect(await succeed(['logs', controlPlane, '--unit', 'kube-apiserver'])).toContain('unknown flag');
 
   await edit('s/--allow-privilegd/--allow-privileged/');
