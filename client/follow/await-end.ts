@@ -16,7 +16,8 @@ export async function awaitEnd(
 ): Promise<void> {
   const hasEnded = async (): Promise<boolean> => {
     const { status, memo } = await withDeadline(session, () => session.client.getHandle(clusterWorkflowId(cluster)).describe(), ms);
-    const atWork: unknown = memo?.[operationsAtWorkKey];
+    // Temporal removes a key whose value is an empty list.
+    const atWork: unknown = memo?.[operationsAtWorkKey] ?? [];
     return status.name === 'COMPLETED' || (Array.isArray(atWork) && !atWork.includes(operationId));
   };
   const end = Date.now() + ms;

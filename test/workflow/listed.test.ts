@@ -9,6 +9,7 @@ import { createFakeWorld } from './fake-activities.ts';
 import { sessionOf } from './temporal.ts';
 import { useClusters } from './use-clusters.ts';
 import { sendCommand } from '../../client/change/send-command.ts';
+import { awaitEnd } from '../../client/follow/await-end.ts';
 
 const { env, startWorld, apply, send, untilEnded, handleOf } = useClusters();
 
@@ -63,4 +64,13 @@ test("an operation updates the workflow's memo only four times, however many ste
   await untilResting('counted');
   const { events } = await handleOf('counted').fetchHistory();
   expect(events?.filter(({ workflowPropertiesModifiedEventAttributes: modified }) => modified != null)).toHaveLength(7);
+});
+
+test('a client that awaits an end sees it in the memo', async () => {
+  await using _world = await startWorld();
+  await apply(desiredCluster('awaited', 1, 0));
+  await untilResting('awaited');
+  const signal = AbortSignal.timeout(30_000);
+  await awaitEnd(sessionOf(env()), { cluster: 'awaited', operationId: 'awaited-create-1' }, { ms: 60_000, signal });
+  expect(signal.aborted).toBe(false);
 });
