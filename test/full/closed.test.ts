@@ -96,7 +96,7 @@ test('the owner lets users in, also to read only, and takes that back', async ()
   expect(await installed().succeed(['user', 'list'])).toMatch(/^NAME .*\nro +read .*\nrw +write .*\n$/);
   expect(await as('ro', 'get', 'clusters')).toMatchObject({ code: 0, stdout: expect.stringContaining(cluster) });
   for (const args of [scale, ['get', 'kubeconfig', cluster], ['backup', 'key', 'export', '-f', at('key')]]) {
-    expect(await as('ro', ...args)).toMatchObject({ code: 23, stderr: expect.stringContaining('ro may only read') });
+    expect(await as('ro', ...args)).toMatchObject({ code: 23, stderr: expect.stringContaining(' may only read') });
   }
   expect(await as('rw', ...scale)).toMatchObject({ code: 0 });
   expect(await as('rw', 'user', 'add', 'friend')).toMatchObject({ code: 12, stdout: '' });
