@@ -41,6 +41,8 @@ export type WorkflowKeeper = ReturnType<typeof createWorkflowKeeper>;
 const everyMs = 10_000;
 const sideBySide = 20;
 const few = 4;
+/** Temporal's list can be a moment late. For a person who waits, each workflow is looked up too, unless there are more than these. */
+const lookedUpAtMost = 100;
 const never = new AbortController().signal;
 
 /**
@@ -129,7 +131,7 @@ export function createWorkflowKeeper(deps: Deps) {
   /** Lists the clusters and fleets that need a workflow or have one. `current` has the IDs of the open runs that no older version started. */
   const survey = async () => {
     const open = await runs.listOpen();
-    const current = new Set(open.filter(({ generation }) => generation !== 'older').map(({ workflowId }) => workflowId));
+    const current = idsOfCurrent(open);
     const namesOf = ({ type, idOf }: FleetDeps['workflow']) =>
       open.filter((run) => run.type === type).map(({ workflowId }) => workflowId.slice(idOf('').length));
     const { stored, damaged, clusters, fleetNames } = await listStored(namesOf(fleets.workflow));
@@ -150,8 +152,9 @@ export function createWorkflowKeeper(deps: Deps) {
     const isInDoubt = !wasSure || stored.some(({ identity, version }) => version < (known.get(identity.uid) ?? 0));
     if (isInDoubt) marks.distrustAll();
     if (!wasSure) await deps.startOwn();
-    const isDue = async (id: string) =>
-      isInDoubt || !current.has(id) || failed.has(id) || (sure !== undefined && !((await hasWorkflow(id)) && sure.add(id)));
+    const isListed = async (id: string) =>
+      sure === undefined || ((current.size > lookedUpAtMost || (await hasWorkflow(id))) && sure.add(id));
+    const isDue = async (id: string) => isInDoubt || !current.has(id) || failed.has(id) || !(await isListed(id));
     const attendEach = (names: readonly string[], idOf: (name: string) => string, work: (name: string) => Promise<void>) =>
       inBatches(names, sideBySide, async (name) => {
         if (await isDue(idOf(name))) await work(name).catch(noteFailure(idOf(name)));
@@ -187,9 +190,10 @@ export function createWorkflowKeeper(deps: Deps) {
   const tryRound = (sure?: Set<string>): Promise<void> =>
     inTurn(never, () => round(sure)).then(() => void failed.delete('installation'), noteFailure('installation'));
 
-  /** @param sure the workflows that are known to run */
-  const listUnmanaged = async (sure: ReadonlySet<string> = new Set()): Promise<readonly Unmanaged[]> => {
+  /** @param known the workflows that are known to run */
+  const listUnmanaged = async (known?: ReadonlySet<string>): Promise<readonly Unmanaged[]> => {
     const { stored, damaged, ids } = await listStored();
+    const sure = known ?? (ids.length > lookedUpAtMost ? idsOfCurrent(await runs.listOpen()) : new Set());
     const missing = (await inBatches(ids, sideBySide, async (id) => (sure.has(id) || (await hasWorkflow(id)) ? [] : [id]))).flat();
     // Reads the store again, because a workflow may have ended in order meanwhile.
     const needed = new Set(missing.length === 0 ? [] : (await listStored()).ids);
@@ -248,6 +252,10 @@ export function createWorkflowKeeper(deps: Deps) {
       };
     },
   };
+}
+
+function idsOfCurrent(open: readonly WorkflowRun[]): Set<string> {
+  return new Set(open.filter(({ generation }) => generation !== 'older').map(({ workflowId }) => workflowId));
 }
 
 /** Returns the names of the idle clusters whose workflow is of this generation and has the state that the store has. */
