@@ -1,9 +1,11 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
-import { mapOwners, describeOwner, type Owner } from '../state/owner.ts';
+import { machinesOf, mapOwners, describeOwner, type Owner } from '../state/owner.ts';
 import type { PlannedSurge } from '../state/plan-parts.ts';
 import { withOperation } from '../state/update-state.ts';
+
+type OfOwner = Pick<PlannedSurge, 'role' | 'owner'>;
 
 /** True if an old Machine may be removed before its replacement joins. With one control plane, that would remove etcd's last member. */
 export function mayLeaveFirst({ desired }: Pick<ClusterState, 'desired'>, { role }: Pick<Owner, 'role'>): boolean {
@@ -14,8 +16,17 @@ export function mayLeaveFirst({ desired }: Pick<ClusterState, 'desired'>, { role
  * Records that no free host was found for an additional Machine. The operation then continues as with `maxSurge: 0`: a
  * Machine is removed first, and its host is used for the new one.
  */
-export function noteNoSpareHost(state: ClusterState, surge: readonly PlannedSurge[]): ClusterState {
-  return surge.reduce((before, { role, owner: name }) => noteFor(before, { role, name }), state);
+export function noteNoSpareHost(state: ClusterState, lacking: readonly OfOwner[]): ClusterState {
+  return lacking.reduce((before, { role, owner: name }) => noteFor(before, { role, name }), state);
+}
+
+/** Returns those of the new Machines that replace a deleted one, and could get its host if it left first. */
+export function findSuccessors(state: ClusterState, missing: readonly OfOwner[]): readonly OfOwner[] {
+  return missing.filter(({ role, owner: name }) => {
+    const owner = { role, name };
+    const leavesFirst = operationOfOwner(state, owner)?.withoutSpareHost?.includes(describeOwner(owner)) === true;
+    return !leavesFirst && mayLeaveFirst(state, owner) && machinesOf(state.machines, owner).some(({ deletion }) => deletion !== undefined);
+  });
 }
 
 function noteFor(state: ClusterState, owner: Owner): ClusterState {

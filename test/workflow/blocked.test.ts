@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { attemptGeneration, type CommandTask } from '../../activities/runtime/progress.ts';
 import { lateStarts } from '../../domain/remediation/late-starts.ts';
 import { stepQuery } from '../../workflows/contracts/messages.ts';
-import { countCalls, desiredCluster, everyPassToo, isBlocked, operationEnded, operationOf } from './cluster-fixture.ts';
+import { countCalls, desiredCluster, everyPassToo, isBlocked, namesOf, operationEnded, operationOf } from './cluster-fixture.ts';
 import { createFakeWorld, kubeadmFailure } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
@@ -278,6 +278,19 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
     // Each new Machine was created before an old one was removed, so the rollout never went on without a spare host.
     expect(operationOf(state).withoutSpareHost).toBeUndefined();
     expect(state.machines.filter(({ name: kept }) => machines.some((old) => old.name === kept))).toEqual([]);
+  });
+
+  test.for(['worker', 'control-plane'] as const)('if no host is free, the successor of a deleted %s gets its host', async (role) => {
+    const name = `full-${role}`;
+    await using world = await startWithCluster(name, 3, 2);
+    const [machine = ''] = namesOf(world.created, role);
+    world.failing.set('claimPlaces', () => (countCalls(world, 'deleteNode') === 0 ? lack('of 5 hosts 5 are in use')() : undefined));
+    await send(name, 'replace', { machine });
+    const state = await until(name, (seen) => isBlocked(seen) || operationEnded(seen));
+    expect(operationOf(state)).toMatchObject({ verb: 'replace', phase: 'Succeeded' });
+    expect(operationOf(state).decisions).toBeUndefined();
+    expect(namesOf(state, role)).toHaveLength(namesOf(world.created, role).length);
+    expect(namesOf(state, role)).not.toContain(machine);
   });
 
   test('a lost heartbeat and an unavailable store use up no attempt and undo nothing, and the phase shows why it starts again', async () => {

@@ -7,7 +7,7 @@ import { touchesOwner } from '../../domain/state/scope.ts';
 import { passingErrors } from '../../domain/progress/outlast-failure.ts';
 import { nameMissingMachines, type NamedMachine, replicasToName } from '../../domain/plan/name-machines.ts';
 import type { PlannedSurge } from '../../domain/state/plan-parts.ts';
-import { noteNoSpareHost, mayLeaveFirst } from '../../domain/rollout/spare-hosts.ts';
+import { findSuccessors, noteNoSpareHost, mayLeaveFirst } from '../../domain/rollout/spare-hosts.ts';
 import type { Wait } from '../../domain/state/wait.ts';
 import { isFailure } from '../steps/repeat-kubeadm.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
@@ -18,7 +18,7 @@ type Attempt = { readonly state: ClusterState; readonly running: readonly Operat
 
 /**
  * Handles a failure to allocate addresses or hosts for new Machines. Depending on the error, the operation waits for ordered hosts,
- * continues its rollout without surge, or becomes Blocked.
+ * removes a Machine before it makes the next, or becomes Blocked.
  * @returns the control planes and MachineDeployments that still wait for ordered hosts
  * @throws the same error if it is transient
  */
@@ -27,12 +27,13 @@ export function handleAllocationFailure(inbox: ClusterInbox, error: unknown, { s
     inbox.note((current) => ({ ...current, claimsUnsure: true }));
     throw error;
   }
-  if (surge.some((each) => mayLeaveFirst(state, each)) && isFailure(error, 'NoHostError')) {
-    inbox.update((current) => noteNoSpareHost(current, surge));
+  const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
+  const successors = findSuccessors(state, missing);
+  if ((successors.length > 0 || surge.some((each) => mayLeaveFirst(state, each))) && isFailure(error, 'NoHostError')) {
+    inbox.update((current) => noteNoSpareHost(current, [...surge, ...successors]));
     return [];
   }
   const evidence = allocationEvidence(error, state);
-  const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
   // If the provisioner cannot deliver a host, the rollout waits. Removing an old Machine first would not free a host for its replacement,
   // and the cluster might lose the old host. After a NoHostError, a control plane with one replica waits too (see `mayLeaveFirst`).
   const lacksHost = isFailure(error, 'NotProvisionedError') || isFailure(error, 'NoHostError');
