@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { hash } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
 import type { BootstrapUser } from '../../api/desired-cluster.ts';
@@ -90,6 +91,9 @@ export type Inventory = {
 /** The inventory, and a runner for commands on its hosts that logs in with the inventory's SSH keys. */
 export type HostDeps = { readonly inventory: Inventory; readonly runner: CommandRunner };
 
+/** Gets a new random value after each new host or claim, so that every worker knows when a cluster may have more hosts. */
+const markKey = 'hosts-changed';
+
 export function createInventory({
   store,
   box,
@@ -112,6 +116,8 @@ export function createInventory({
     if (entry === undefined) throw new HostNotFoundError(name);
     return entry;
   };
+  const readMark = async (): Promise<string> => Buffer.from((await store.get(markKey)) ?? []).toString();
+  const markChanged = (): Promise<void> => store.put(markKey, Buffer.from(randomUUID()));
   const save: Inventory['save'] = async ({ jumpHost: before, ...host }, privateKey, jump) => {
     const jumpKey = typeof jump === 'object' ? jump.privateKey : undefined;
     // Saves the SSH keys before the host, so that Slipway can log in to every host that the inventory lists.
@@ -124,6 +130,7 @@ export function createInventory({
       await store.put(commandsKey(host.name), box.encrypt(commands, commandsKey(host.name)));
     }
     await store.put(hostKey(host.name), encodeDocument('host', { ...withEmptyCommands(host), ...defined({ jumpHost: wanted }) }));
+    await markChanged();
     if (jump === 'none') await store.delete(jumpSecretKey(host.name));
   };
   const loadSecret = async (name: string, key: string): Promise<string> => {
@@ -138,14 +145,20 @@ export function createInventory({
     const login = await loadJumpLogin(host);
     return login && jumpHosts.through(login);
   };
-  /** The hosts of the latest `list`. `findAt` takes only a name from them, so that a new SSH connection reads one host and not all. */
-  let listed: readonly HostEntry[] = [];
+  /** The latest `list`, with the mark from before it. `findAt` and `listOf` take only names from it, so that they do not read all hosts. */
+  let listed: (Awaited<ReturnType<typeof readEach<HostEntry>>> & { readonly mark: string }) | undefined;
   const readAll = shareReads(async () => {
+    const mark = await readMark();
     const names = (await store.list('hosts/')).flatMap((key) => /^hosts\/([^/]+)\/host\.json$/.exec(key)?.[1] ?? []);
-    const all = await readEach(names, findEntry);
-    listed = all.intact;
-    return all;
+    return (listed = { ...(await readEach(names, findEntry)), mark });
   });
+  /** Reads at least the cluster's hosts and the damaged ones. */
+  const readOf = async (uid: string) => {
+    const before = listed;
+    if (before?.mark !== (await readMark())) return readAll();
+    const own = before.intact.flatMap(({ host, claim }) => (claim?.cluster.uid === uid ? host.name : []));
+    return readEach([...own, ...before.damaged.map(({ name }) => name)], findEntry);
+  };
   const list: Inventory['list'] = async () => (await readAll()).intact;
   /** If the claim itself is damaged, it may be that of any cluster that names the host's address, or has a Machine without a host. */
   const mayBeOf = async (uid: string, name: string, own: readonly HostEntry[]): Promise<boolean> => {
@@ -170,7 +183,7 @@ export function createInventory({
     list,
     listDamaged: async () => (await readAll()).damaged,
     async listOf({ uid }) {
-      const { intact, damaged } = await readAll();
+      const { intact, damaged } = await readOf(uid);
       const own = intact.filter(({ claim }) => claim?.cluster.uid === uid);
       for (const { name, problem } of damaged) if (await mayBeOf(uid, name, own)) throw new StoreVersionError(problem);
       return own;
@@ -178,7 +191,7 @@ export function createInventory({
     find,
     async findAt({ host: address, port, hostKey: key }) {
       const isThere = ({ host }: HostEntry): boolean => host.hostKey === key && host.address === address && host.port === port;
-      const name = listed.find(isThere)?.host.name;
+      const name = listed?.intact.find(isThere)?.host.name;
       const known = name === undefined ? undefined : await findEntry(name);
       if (known !== undefined && isThere(known)) return known.host;
       const entries = await list();
@@ -247,8 +260,9 @@ export function createInventory({
       jumpHosts.through(asJumpLogin(host, await loadSecret(host.name, secretKey(host.name))), await findJump(host)),
     async claim(name, { cluster, machine }) {
       const claim: HostClaim = { cluster, ...defined({ machine }), at: now() };
-      if (await store.createIfAbsent(claimKey(name), encodeDocument('hostClaim', claim))) return true;
-      return isHeldBy(await findClaim(name), claim);
+      const isNew = await store.createIfAbsent(claimKey(name), encodeDocument('hostClaim', claim));
+      await markChanged();
+      return isNew || isHeldBy(await findClaim(name), claim);
     },
     async noteMade(name, claimant, made) {
       const claim = await findClaim(name);

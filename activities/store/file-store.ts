@@ -96,13 +96,15 @@ async function listKeys(data: string, prefix: string, without?: ReadonlySetLike<
   const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1);
   const keys: string[] = [];
   const visit = async (parent: string): Promise<void> => {
+    const below: string[] = [];
     for (const entry of await readFolder(join(data, parent))) {
       if (without?.has(entry.name) === true && parent.slice(prefix.length).split('/').length <= 2) continue;
       const key = `${parent}${entry.name}`;
       if (entry.isDirectory()) {
-        if (key.startsWith(prefix) || prefix.startsWith(`${key}/`)) await visit(`${key}/`);
+        if (key.startsWith(prefix) || prefix.startsWith(`${key}/`)) below.push(`${key}/`);
       } else if (key.startsWith(prefix)) keys.push(key);
     }
+    await Promise.all(below.map(visit));
   };
   await visit(folder);
   return keys;

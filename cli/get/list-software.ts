@@ -69,7 +69,10 @@ export async function listSoftware(clusters: readonly string[], { output, header
       .slice(headers ? 0 : 1)
       .join('\n'),
   );
-  for (const { machine, unknown } of items) if (unknown !== undefined) writeStory(printableLine(`${machine} is unknown: ${unknown}`));
+  for (const [reason, same] of Map.groupBy(items, ({ unknown }) => unknown)) {
+    const others = same.length > 1 ? `, like ${same.length - 1} more` : '';
+    if (reason !== undefined) writeStory(printableLine(`${same[0]?.machine} is unknown${others}: ${reason}`));
+  }
 }
 
 /** Returns a condition if a cluster's hosts lack what this Slipway brings. It reads only the oldest Machine of each owner. */
