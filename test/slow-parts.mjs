@@ -48,6 +48,8 @@ export const slowParts = {
   'five-control-planes': full('scale-1-3-5-3-1'),
   upgrades: full('upgrade-3-2', 'side-by-side', 'flannel'),
   'last-release': full('from-last-release', 'take-over-midway'),
+  // Needs Temporal's server, which the part `closed` compiles.
+  'last-readme': full('hosts/readme-of-last-release'),
   minors: full('upgrade-all-minors', 'fleet'),
   repairs: full('remediation', 'node-problems', 'maintenance'),
   mirror: full('mirror'),

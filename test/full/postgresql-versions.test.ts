@@ -8,7 +8,7 @@ import { startPostgres, type PostgresServer } from '../integration/store/postgre
 import { describeStoreContract } from '../integration/store/store-contract.ts';
 import { installFromConda } from './conda.ts';
 
-/** The oldest PostgreSQL that docs/production.md names, and the newest. */
+/** The oldest PostgreSQL that docs/store.md names, and the newest. */
 describe.each(['10', '18'])('PostgreSQL %s', (version) => {
   let server: PostgresServer;
   beforeAll(async () => {

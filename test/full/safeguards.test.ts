@@ -152,7 +152,7 @@ describe('a new cluster', () => {
     expect(await create(admin, pod('kube-system', 'on-host', onHost))).toContain('created');
   });
 
-  test('a new cluster passes all kube-bench checks except those that docs/security.md explains', async () => {
+  test('a new cluster passes all kube-bench checks except those that docs/safeguards.md explains', async () => {
     const folder = await buildKubeBench();
     const check = z.object({ test_number: z.string(), status: z.string() });
     const report = z.object({ Controls: z.array(z.object({ tests: z.array(z.object({ results: z.array(check) })) })) });
@@ -170,7 +170,7 @@ describe('a new cluster', () => {
       expect(having('PASS').length).toBeGreaterThan(10);
       for (const number of having('FAIL')) failed.add(number);
     }
-    const page = await readFile(new URL('../../docs/security.md', import.meta.url), 'utf8');
+    const page = await readFile(new URL('../../docs/safeguards.md', import.meta.url), 'utf8');
     expect([...failed]).toEqual([...page.matchAll(/^\| (\d+\.\d+\.\d+) /gm)].map(([, number]) => number));
   });
 

@@ -9,7 +9,7 @@ import { startAuthorizingTemporal } from './authorizer.ts';
 import { newestTemporal } from './programs.ts';
 
 /**
- * Tries the roles read and write against Temporal's own authorizer, with a simulated cluster, in the oldest version that docs/production.md
+ * Tries the roles read and write against Temporal's own authorizer, with a simulated cluster, in the oldest version that docs/temporal.md
  * names for roles and in the newest.
  */
 describe.each(['1.30.10', newestTemporal])('Temporal %s', (version) => {

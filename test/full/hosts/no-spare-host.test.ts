@@ -57,3 +57,17 @@ test('three control planes on three hosts are replaced as the plan says, each af
   expect(stderr).toMatch(/- remove: [^]*\+ provision/);
   await expectReplaced(old);
 });
+
+test.for(['control-plane', 'md-0'])('on a full house, the successor of a deleted Machine of %s gets its host', async (owner) => {
+  if (owner === 'md-0') {
+    await slipway('scale', controlPlane, '--replicas', '1', '--yes');
+    await slipway('scale', `md/${cluster}-md-0`, '--replicas', '2', '--yes');
+  }
+  const old = (await machineNames()).find((name) => name.includes(owner)) ?? '';
+  const { code, stderr } = await installed().run(['delete', 'machine', old, '--yes']);
+  note(stderr);
+  expect([code, /Blocked|no free host/.test(stderr)]).toEqual([0, false]);
+  expect(stderr).toMatch(/- remove: [^]*\+ provision/);
+  const nodes = await getNodes(await kubectlFor(installed(), cluster));
+  expect(nodes.filter(isReady).filter(({ metadata }) => metadata.name !== old)).toHaveLength(3);
+});
