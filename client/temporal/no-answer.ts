@@ -70,7 +70,7 @@ export function unreachable(target: TemporalTarget, cause?: unknown, how = ''): 
 export function needsCredentials({ address, origin }: TemporalTarget): TemporalUnreachableError {
   const ofOthers = [
     'if it is a closed installation, ask its owner for the file of `slipway user add`, and name it in TEMPORAL_CONFIG_FILE',
-    'otherwise set TEMPORAL_TLS (docs/production.md)',
+    'otherwise set TEMPORAL_TLS (docs/temporal.md)',
   ];
   return new TemporalUnreachableError({
     what: `Temporal at ${address} asks for TLS, and this command has no credentials for it`,

@@ -16,5 +16,5 @@ spec:
   namespace: kube-system
   valuesTemplate: |
     replicas: 2 # while none answers, autoscaling stops and no Namespace can be deleted
-    # If the cluster lacks the safeguard kubeletServingCertificates (docs/security.md), add --kubelet-insecure-tls.
+    # If the cluster lacks the safeguard kubeletServingCertificates (docs/safeguards.md), add --kubelet-insecure-tls.
     args: []
