@@ -20,7 +20,7 @@ import { poolOf } from '../../integration/provisioner/pool-of.ts';
 import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';
 import { ofVersion } from '../agreed-plan.ts';
 import { applyClosedWebhook } from '../closed-webhook.ts';
-import { isBlocked, namesOf, operationOf } from '../cluster-fixture.ts';
+import { desiredCluster, isBlocked, namesOf, operationOf } from '../cluster-fixture.ts';
 import { createFakeWorld } from '../fake-activities.ts';
 import { fetchHistories, isNewPath, replay } from '../replay-histories.ts';
 import { simulatedDesired, type SimulatedWorld } from '../simulated-world.ts';
@@ -31,7 +31,7 @@ import { startWriter } from '../writer.ts';
 import { anonymize } from './anonymize.ts';
 import { brokenReplayAdvice, readArchive, writeArchive } from './archive.ts';
 
-const { env, apply, ask, handleOf, send, startSimulation, startWithCluster, until, untilEnded } = useClusters();
+const { env, apply, ask, handleOf, send, startSimulation, startWithCluster, startWorld, until, untilEnded } = useClusters();
 const actor = 'tester';
 
 test('records the histories of the current workflow generation', async () => {
@@ -39,9 +39,12 @@ test('records the histories of the current workflow generation', async () => {
   const failures = before.generation === workflowGeneration ? await replay(before.histories) : [];
   expect(failures, `Nothing was recorded. ${brokenReplayAdvice}`).toEqual([]);
   await changeHostImage('imaged');
+  await secureHosts('secured');
   {
     await using world = await startSimulation(1000);
-    await Promise.all([upgrade, configure, repair, recover, orderHost, rollOutFleet].map((run) => run(world, run.name.toLowerCase())));
+    await Promise.all(
+      [upgrade, configure, rotate, repair, recover, orderHost, rollOutFleet].map((run) => run(world, run.name.toLowerCase())),
+    );
     await fence(world, 'fenced');
   }
   const histories = (await fetchHistories(env()))
@@ -92,6 +95,16 @@ async function configure(world: SimulatedWorld, name: string): Promise<void> {
     oidc: { ...OIDC_DEFAULTS, issuerURL: 'https://login.test', clientID: 'kubectl' },
   };
   for (const desired of [first, second]) await succeed(name, world.apply(desired));
+}
+
+async function rotate(world: SimulatedWorld, name: string): Promise<void> {
+  const desired = simulatedDesired(name, 1, 1);
+  await succeed(name, world.apply(desired));
+  const rotating = world.apply({ ...desired, rotateKeys: { all: 1 } });
+  await rotating;
+  await until(name, ({ notices = [] }) => notices.some(({ kind }) => kind === 'HeldUp'));
+  await send(name, 'approve', { gate: 'old-keys', reason: 'a leak' });
+  await succeed(name, rotating);
 }
 
 async function repair(world: SimulatedWorld, name: string): Promise<void> {
@@ -184,6 +197,22 @@ async function changeHostImage(name: string): Promise<void> {
     world: createFakeWorld({ host: { changeImage, waitForKubelet: async () => ({}) } }),
   });
   await succeed(name, apply(mapOwners(world.created.desired, (owner) => ({ ...owner, hostImage }))));
+  await send(name, 'delete', { prepared: [] });
+  await handleOf(name).result();
+}
+
+/** Uses fake activities, because the simulator has no hosts. */
+async function secureHosts(name: string): Promise<void> {
+  const control = {
+    syncBackupSchedule: async () => undefined,
+    makeTrialMachine: async () => ({ steps: [], shared: {} }),
+    removeTrialMachine: async () => [],
+  };
+  await using _world = await startWorld(createFakeWorld({ control, host: { waitForKubelet: async () => ({}) } }));
+  const desired = mapOwners(desiredCluster(name, 1, 1), (owner) => ({ ...owner, infrastructure: { extraMounts: [], ssh: {} } }));
+  await succeed(name, apply({ ...desired, firewall: {} }));
+  await succeed(name, apply({ ...desired, firewall: { trustedNetworks: ['192.0.2.0/24'] }, runtime: { runc: 'v1.5.3' } }));
+  await ask('tryPool', { pool: name, hasEndpoint: false });
   await send(name, 'delete', { prepared: [] });
   await handleOf(name).result();
 }

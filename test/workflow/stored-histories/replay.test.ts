@@ -25,7 +25,6 @@ const unrecorded = [
   'autoscaleCluster',
   'awaitPrecautions',
   'closeEndpoints',
-  'configureFirewall',
   'ensureInfrastructure',
   'findFleets',
   'issueKubeconfig',
@@ -44,11 +43,8 @@ const unrecorded = [
   'requestDeletion',
   'revokeKubeconfig',
   'revokeKubeconfigsOf',
-  'rotateKeys',
   'startScheduledPatch',
-  'tryPool',
   'uncordonNode',
-  'updateRuntime',
 ];
 
 test('each workflow type has a stored history, or is known to have none', () => {
