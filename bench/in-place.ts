@@ -11,7 +11,7 @@ import { probeImage } from '../api/versions.mjs';
 import { cacheDir } from '../config/tool-paths.mjs';
 import { readInside } from '../test/e2e/harness/docker.ts';
 import { kubectlWith } from '../test/e2e/harness/kubectl.ts';
-import { heldByControlPlanes, startHomeLab } from '../test/full/hosts/home-lab.ts';
+import { startHomeLab } from '../test/full/hosts/home-lab.ts';
 import { startInstallation, thisCheckout } from './installation.ts';
 import { describeRun, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 
@@ -47,9 +47,9 @@ async function upgrade(checkout: string) {
   await using lab = await startHomeLab(root, { count: 3, label: name });
   await slipway(...lab.importHosts);
   const apply = async (version: string): Promise<number> => {
-    const { output } = await slipway('generate', 'cluster', '--long', name, '--infrastructure', 'ssh', '--kubernetes-version', version);
-    const edits = { ...heldByControlPlanes(lab.freeAddress(200)), 'KubeadmControlPlane spec.replicas': 3 };
-    return (await slipway(...(await lab.write(output, edits)))).seconds;
+    const options = ['--infrastructure', 'ssh', '--control-plane-machine-count', '3', '--virtual-address', lab.freeAddress(200)];
+    const { output } = await slipway('generate', 'cluster', name, ...options, '--kubernetes-version', version);
+    return (await slipway(...(await lab.write(output, { 'BackupSchedule spec.paused': false })))).seconds;
   };
   await apply(releaseBefore);
   await slipway('get', 'kubeconfig', name, '-f', join(root, 'kubeconfig'));

@@ -25,7 +25,7 @@ async function deliver(checkout: string, rate: string) {
   const { slipway, root } = installation;
   await using lab = await startHomeLab(root, { count: 6, label: name });
   await slipway(...lab.importHosts);
-  const { output } = await slipway('generate', 'cluster', '--long', name, '--infrastructure', 'ssh', '--worker-machine-count', '5');
+  const { output } = await slipway('generate', 'cluster', name, '--infrastructure', 'ssh', '--worker-machine-count', '5');
   // What this computer sends passes the queue of the hosts' bridge. What they send to each other does not.
   const { NetworkSettings } = await docker.getContainer(lab.hosts[0]?.name ?? '').inspect();
   const queue = `dev br-${Object.values(NetworkSettings.Networks)[0]?.NetworkID.slice(0, 12)}`;

@@ -47,7 +47,7 @@ async function measure(checkout: string): Promise<Record<keyof typeof rows, Outa
   const lab = stack.use(await startFenceLab(root, 'bench-lost'));
   await slipway(...lab.importHosts);
   const options = ['--infrastructure', 'ssh', '--control-plane-machine-count', '3', '--virtual-address', lab.freeAddress(200)];
-  await slipway(...(await lab.write(await slipway('generate', 'cluster', '--long', 'lab', ...options))));
+  await slipway(...(await lab.write(await slipway('generate', 'cluster', 'lab', ...options))));
   await slipway('get', 'kubeconfig', 'lab', '-f', join(root, 'kubeconfig'));
   const kubectl = kubectlWith(join(root, 'kubeconfig'));
   const nodes = await findNodeHosts(kubectl, lab.hosts);
