@@ -17,6 +17,7 @@ import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { createSshKey } from '../../activities/pki/ssh-keys.ts';
 import { listen } from '../listen.ts';
 import { useBrowser } from '../workflow/browser/use-browser.ts';
+import { webUi as readWebUi } from '../workflow/browser/web-ui.ts';
 
 beforeAll(requireServer, 40 * 60_000);
 const installed = useInstallation('closed');
@@ -184,6 +185,20 @@ test("the link opens the Web UI, and a foreign page in the owner's browser can n
   await untilRefused();
   await page().goto(`${origin}/namespaces/default/workflows`);
   await page().getByText(runId).first().waitFor();
+});
+
+test("a scheduled backup's page names the backup", async () => {
+  await installed().succeed(['backup', 'schedule', `cluster/${cluster}`, '--cron', '0 0 1 1 *']);
+  const listed = () => installed().succeed(['backup', 'list', cluster, '-o', 'name']);
+  await expect.poll(listed, { interval: 1000, timeout: 60_000 }).toContain('backup/');
+  const url = await link();
+  await page().goto(url);
+  await untilListed();
+  const ui = readWebUi({ page: page(), address: new URL(url).origin, namespace: 'default' });
+  const [workflowId = ''] = (await ui.list('WorkflowType="backupCluster" AND ExecutionStatus="Completed"', 1)).keys();
+  await ui.open(workflowId, 'user-metadata');
+  const id = (await listed()).trim().replace('backup/', '');
+  expect(await ui.metadata('Current Details').getByRole('heading').innerText()).toBe(`Backup ${id} of cluster ${cluster} is complete`);
 });
 
 const decode = async (base = '') => (await fetch(`${base}/decode`, { method: 'POST', body: '{"payloads":[]}' })).status;
