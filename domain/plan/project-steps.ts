@@ -7,7 +7,6 @@ import type { ClusterPlan } from './cluster-plan.ts';
 import { projectStep, type ProjectedStep } from './project-step.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { controlPlanesOf, type Machine } from '../state/machine.ts';
-import { findOwner } from '../state/owner.ts';
 import type { StepKind } from '../state/step.ts';
 import { nameMissingMachines, type NamedMachine } from './name-machines.ts';
 import type { PlanFacts } from '../holds/facts.ts';
@@ -20,13 +19,14 @@ import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
 import { recordUpgradeWays, lacksSpareHost } from '../rollout/upgrade-way.ts';
 import { recordWindows } from './decide-windows.ts';
 import { templateWhileHeld } from './control-plane-rollout.ts';
-import { noteNoSpareHost, mayLeaveFirst } from '../rollout/spare-hosts.ts';
+import { findSuccessors, noteNoSpareHost, mayLeaveFirst, withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
 import type { Operation } from '../state/operation.ts';
 import { APPROVAL_GATES } from '../../api/approval-gates.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { machinesByName } from '../state/operations-of.ts';
 import { predictRounds, type Round } from './repeat-rounds.ts';
+import { describeOwner, findOwner, ownersIn } from '../state/owner.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits'>;
 
@@ -51,7 +51,7 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   const lacksHost = ({ role, owner: name }: PlannedSurge): boolean => lacksSpareHost(state, { role, name }, facts.freeHosts);
   let seen = facts;
   let waits: ClusterPlan['waiting'] = [];
-  let current = withLaterWindows(withGatesOpen(recordUpgradeWays(state, facts)), operation);
+  let current = withLaterWindows(withGatesOpen(recordUpgradeWays(projectSuccessors(state, facts), facts)), operation);
   for (let round = 1; round <= maximumRounds; round += 1) {
     const known = current.machines.length;
     let look = lookAhead(recordWindows(nameNewMachines(current), facts.nodes.at), state, seen);
@@ -181,6 +181,18 @@ function projectSurge(state: ClusterState, surge: readonly PlannedSurge[], lacks
   return nameNewMachines(noteNoSpareHost(state, unplaced), placed);
 }
 
+/** Like `handleAllocationFailure`, lets a deleted Machine leave first if no host is free for its successor. */
+function projectSuccessors(state: ClusterState, { freeHosts }: PlanFacts): ClusterState {
+  const full = ownersIn(state.desired).filter((owner) => freeHosts?.known === true && freeHosts.value[describeOwner(owner)] === 0);
+  return noteNoSpareHost(
+    state,
+    findSuccessors(
+      state,
+      full.map(({ role, name }) => ({ role, owner: name })),
+    ),
+  );
+}
+
 /** Names new Machines "demo-cp-(new 1)" and so on, because their real names are not known yet. */
 function nameNewMachines(state: ClusterState, surge: readonly PlannedSurge[] = []): ClusterState {
   let uid = 0;
@@ -189,7 +201,7 @@ function nameNewMachines(state: ClusterState, surge: readonly PlannedSurge[] = [
     String((uid += 1))
       .padStart(10, '0')
       .padEnd(32, '0');
-  const { desired, machines: existing } = state;
+  const [desired, existing] = [withoutSurgeIfNoHosts(state), state.machines];
   const missing = nameMissingMachines({
     desired,
     existing,

@@ -20,12 +20,16 @@ export function noteNoSpareHost(state: ClusterState, lacking: readonly OfOwner[]
   return lacking.reduce((before, { role, owner: name }) => noteFor(before, { role, name }), state);
 }
 
+export function hasDeletedMachine({ machines }: ClusterState, owner: Owner): boolean {
+  return machinesOf(machines, owner).some(({ deletion }) => deletion !== undefined);
+}
+
 /** Returns those of the new Machines that replace a deleted one, and could get its host if it left first. */
 export function findSuccessors(state: ClusterState, missing: readonly OfOwner[]): readonly OfOwner[] {
   return missing.filter(({ role, owner: name }) => {
     const owner = { role, name };
     const leavesFirst = operationOfOwner(state, owner)?.withoutSpareHost?.includes(describeOwner(owner)) === true;
-    return !leavesFirst && mayLeaveFirst(state, owner) && machinesOf(state.machines, owner).some(({ deletion }) => deletion !== undefined);
+    return !leavesFirst && mayLeaveFirst(state, owner) && hasDeletedMachine(state, owner);
   });
 }
 

@@ -5,16 +5,21 @@ import { defined } from '../../api/defined.ts';
 import { needsHostCount, rollsOutOnHosts } from '../../domain/rollout/upgrade-way.ts';
 import { describeOwner, findDesired, ownersIn, type Owner } from '../../domain/state/owner.ts';
 import { podTrafficOf } from '../../domain/hosts/pod-encryption.ts';
+import { hasDeletedMachine } from '../../domain/rollout/spare-hosts.ts';
 
 type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observePlanFacts']>[0];
 
 /**
  * Returns the request for observing a running cluster before its steps are planned. It counts free hosts only for owners with outdated
- * Machines. That number decides whether they are upgraded in place, and whether a preview shows surge Machines.
+ * or deleted Machines. That number decides whether they are upgraded in place, and whether a preview makes or removes a Machine first.
  */
 export function factsRequest(state: ClusterState, allocation: ClusterAllocation): FactsRequest {
   const { identity: cluster, machines, desired } = state;
-  const owners = ownersIn(desired).filter((owner) => needsHostCount(state, owner) || rollsOutOnHosts(state, owner));
+  const replacesOnHosts = (owner: Owner) =>
+    findDesired(desired, owner)?.infrastructure.ssh !== undefined && hasDeletedMachine(state, owner);
+  const owners = ownersIn(desired).filter(
+    (owner) => needsHostCount(state, owner) || rollsOutOnHosts(state, owner) || replacesOnHosts(owner),
+  );
   return {
     cluster,
     allocation,

@@ -59,10 +59,8 @@ test('three control planes on three hosts are replaced as the plan says, each af
 });
 
 test.for(['control-plane', 'md-0'])('on a full house, the successor of a deleted Machine of %s gets its host', async (owner) => {
-  if (owner === 'md-0') {
-    await slipway('scale', controlPlane, '--replicas', '1', '--yes');
-    await slipway('scale', `md/${cluster}-md-0`, '--replicas', '2', '--yes');
-  }
+  await slipway('scale', controlPlane, '--replicas', owner === 'md-0' ? '1' : '3', '--yes');
+  if (owner === 'md-0') await slipway('scale', `md/${cluster}-md-0`, '--replicas', '2', '--yes');
   const old = (await machineNames()).find((name) => name.includes(owner)) ?? '';
   const { code, stderr } = await installed().run(['delete', 'machine', old, '--yes']);
   note(stderr);

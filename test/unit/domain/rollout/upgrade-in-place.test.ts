@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { DesiredMachineDeployment } from '../../../../api/desired-cluster.ts';
 import { remediate } from '../../../../domain/commands/remediate.ts';
+import { replace } from '../../../../domain/commands/replace.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import { controlPlaneRollout } from '../../../../domain/plan/control-plane-rollout.ts';
 import { viewControlPlane } from '../../../../domain/plan/plan-facts.ts';
@@ -313,4 +314,13 @@ test('a control plane of the old version that has not joined is removed, and not
   const withLate = { ...state, machines: [...state.machines, late] };
   expect(viewControlPlane(withLate, factsOf(withLate)).machines.find(({ name }) => name === 'late')).toMatchObject({ outdated: true });
   expect(controlPlaneRollout(withLate).upgrades?.map(({ machine }) => machine)).not.toContain('late');
+});
+
+test.for(['control-plane', 'worker'])('the plan of a deleted %s makes its successor first only if a host is free', (role) => {
+  const state = onHosts({ controlPlanes: 3, workers: 2 });
+  const machine = state.machines.find((each) => each.role === role)?.name ?? '';
+  const replacing = accepted(replace(state, { machine, actor }, later));
+  const order = (free: number) => planOf(replacing, free).flatMap(({ kind }) => /^(Provision|Remove)Machine$/.exec(kind)?.[1] ?? []);
+  expect(order(1)).toEqual(['Provision', 'Remove']);
+  expect(order(0)).toEqual(['Remove', 'Provision']);
 });
