@@ -181,14 +181,16 @@ test("the link opens the Web UI, and a foreign page in the owner's browser can n
   const { runId } = await (await installed().temporal()).workflow.getHandle(`cluster/${cluster}`).describe();
   expect(await temporal('--config-file', ownerProfilePath(installed().env), 'workflow', 'list')).not.toMatch(/Terminated/);
 
+  // A wrong link does not log a browser out.
   await page().goto(`${origin}/login#not.a.token`);
-  await untilRefused();
+  await untilListed();
   await page().goto(`${origin}/namespaces/default/workflows`);
   await page().getByText(runId).first().waitFor();
 });
 
 test("a scheduled backup's page names the backup", async () => {
   await installed().succeed(['backup', 'schedule', `cluster/${cluster}`, '--cron', '0 0 1 1 *']);
+  await (await installed().temporal()).schedule.getHandle(`cluster/${cluster}/backup-schedule`).trigger();
   const listed = () => installed().succeed(['backup', 'list', cluster, '-o', 'name']);
   await expect.poll(listed, { interval: 1000, timeout: 60_000 }).toContain('backup/');
   const url = await link();
@@ -312,7 +314,7 @@ test.for([
     },
     /pool broken is stored/,
   ],
-  ['host try', async () => ['host', 'try', 'broken', '--yes'], /If the trial has made something/],
+  ['host try', async () => ['host', 'try', 'broken', '--yes'], /What the trial has made/],
   [
     'adopt --key',
     async () => {
