@@ -6,7 +6,7 @@ import type { PoolProbes } from '../probe.ts';
 import { fillReferences, readNoReference, type ReadReference } from './fill-references.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
 import { problemOfText } from './text-problem.ts';
-import { readDocuments } from './yaml-documents.ts';
+import type { ReadDocuments } from './yaml-documents.ts';
 import type { Wrong } from '../validation/wrong.ts';
 
 export type HostPoolsResult =
@@ -22,13 +22,14 @@ export type HostPoolsResult =
 /**
  * Reads SSHHostPools and the Secrets with their SSH keys. The file may also describe a cluster; an error anywhere in
  * the file refuses all of it. Returns problems instead of throwing.
+ * @param documents with their topology expanded
  * @param options.source the file's name, for messages
  */
 export const parseHostPools = (
-  text: string,
+  documents: ReadDocuments,
   { source, readReference = readNoReference }: { readonly source?: string; readonly readReference?: ReadReference } = {},
 ): HostPoolsResult => {
-  const read = fillReferences(readDocuments(text, source), readReference);
+  const read = fillReferences(documents, readReference);
   if (read.unresolved.length > 0) return { ok: false, problems: listProblems([...read.problems, ...read.unresolved]) };
   const lacking: Wrong = {
     reason: 'Required value',

@@ -11,12 +11,14 @@ import { type HostWithKey, describeWanted, unlockHosts } from '../../client/host
 import { shellWord } from '../../client/shell-word.ts';
 import type { ListedHost, ListProblem } from '../../domain/hosts/import/listed-host.ts';
 import { parseHostList } from '../../domain/hosts/import/parse-host-list.ts';
-import { explainProblems, tellWarnings } from '../change/manifest-input.ts';
+import { explainProblems, tellWarnings, renderTemplates } from '../change/manifest-input.ts';
 import { referencesOf } from '../change/manifest-references.ts';
 import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 import { passphrasePrompt } from './passphrase-prompt.ts';
 import { readPrivateKey, type PrivateKey } from './private-key.ts';
+import { readDocuments } from '../../api/read/yaml-documents.ts';
+import { expandTopologies } from '../../api/topology/expand-topology.ts';
 
 /** Settings for hosts that the user lists without them. */
 type HostDefaults = Pick<ListedHost, 'user' | 'keyFile' | 'pool' | 'jumpHost' | 'jumpKeyFile' | 'jumpHostKey'>;
@@ -48,7 +50,8 @@ async function readPools(
   if ((ownLogin ?? group) !== undefined) {
     throw new UsageError({ what: '--own-login and --group do not apply to an SSHHostPool', unchanged: 'no host was added' });
   }
-  const result = parseHostPools(text, { source, readReference: referencesOf([{ source }]) });
+  const documents = await expandTopologies(readDocuments(text, source), renderTemplates);
+  const result = parseHostPools(documents, { source, readReference: referencesOf([{ source }]) });
   if (!result.ok) throw explainProblems([{ source }], result.problems);
   tellWarnings(result.warnings);
   const common =

@@ -7,6 +7,7 @@ import { secret } from './support/provided-documents.ts';
 import { writeDocuments, writeManifest, type Fields } from './support/small-manifest.ts';
 import { problemsOf } from './support/parse-good.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';
+import { readDocuments } from '../../../api/read/yaml-documents.ts';
 
 const HOST_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g';
 const FINGERPRINT = 'SHA256:EEkf6FxPnv7lcU3g0/76q+lXmrqKogpjNOvILs0u4iY';
@@ -22,20 +23,22 @@ const keySecret = (name: string, key: string, rest: Fields = { type: 'kubernetes
   secret(name, { ...rest, stringData: { 'ssh-privatekey': key } });
 const write = (...documents: readonly Fields[]): string => writeDocuments(documents);
 
+const parsePools = (text: string, options?: Parameters<typeof parseHostPools>[1]) =>
+  parseHostPools(readDocuments(text, options?.source), options);
 const hostsOf = (text: string) => {
-  const result = parseHostPools(text);
+  const result = parsePools(text);
   if (!result.ok) throw new Error(result.problems.map(describeProblem).join('\n'));
   expect(result.warnings).toEqual([]);
   return result.hosts;
 };
-const refusalsOf = (text: string): readonly string[] => problemsOf(parseHostPools(text, { source: 'hosts.yaml' }));
+const refusalsOf = (text: string): readonly string[] => problemsOf(parsePools(text, { source: 'hosts.yaml' }));
 
 test("a pool's nodeNetwork goes to its provisioner, and to its hosts without a nodeAddress", () => {
   const nodeNetwork = '10.0.0.0/24';
   const text = write(
     pool([{ address: 'a' }, { address: 'b', nodeAddress: '10.1.0.2' }], { nodeNetwork, provisioner: { command: 'cloud' } }),
   );
-  expect(parseHostPools(text)).toMatchObject({
+  expect(parsePools(text)).toMatchObject({
     hosts: [{ nodeAddress: nodeNetwork }, { nodeAddress: '10.1.0.2' }],
     pools: [{ nodeNetwork }],
   });
@@ -49,7 +52,7 @@ describe('the jump host of an SSHHostPool', () => {
   test("has the pool's user, and goes to its hosts and its provisioner", () => {
     const text = write(pool([{ address: '10.0.0.1' }], { user: 'ann', port: 2222, jumpHost: whole, provisioner }), keySecret('gate', KEY));
     const jumpHost = { address: '192.0.2.1', port: 22, user: 'ann', hostKey: HOST_KEY, privateKey: `${KEY.trimEnd()}\n` };
-    expect(parseHostPools(text)).toMatchObject({ hosts: [{ jumpHost }], pools: [{ jumpHost }] });
+    expect(parsePools(text)).toMatchObject({ hosts: [{ jumpHost }], pools: [{ jumpHost }] });
   });
 
   test.each<readonly [Fields, string]>([
@@ -217,7 +220,7 @@ describe('the provisioner of an SSHHostPool', () => {
   test("an SSHHostPool's provisioner gets default limits and timeouts, and environment variables from Secrets", () => {
     const env = [{ name: 'TOKEN', value: 'canary', isSecret: true }];
     const limits = { minMachines: 0, maxMachines: 100, idleTimeoutMs: 600_000, timeoutMs: 600_000 };
-    expect(parseHostPools(withProvisioner({ parameters: { disks: [10] } }))).toMatchObject({
+    expect(parsePools(withProvisioner({ parameters: { disks: [10] } }))).toMatchObject({
       pools: [
         { name: 'rack-a', user: 'root', provisioner: { command: 'my-cloud', args: [], env, parameters: { disks: [10] }, ...limits } },
       ],
