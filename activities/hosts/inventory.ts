@@ -1,5 +1,4 @@
-import { randomUUID } from 'node:crypto';
-import { hash } from 'node:crypto';
+import { hash, randomUUID } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
 import type { BootstrapUser } from '../../api/desired-cluster.ts';
 import type { JumpHost, JumpLogin } from '../../api/host-pool.ts';
