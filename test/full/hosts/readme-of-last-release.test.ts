@@ -53,7 +53,7 @@ beforeAll(async () => {
     made.set(cluster, { manifest, backup, kubectl, nodes: await listNodes(kubectl) });
     note(`0.4.0 has made ${cluster}`);
   }
-  expect(requireProcess(installation.home, 'temporal').isClosed).not.toBe(true);
+  if (requireProcess(installation.home, 'temporal').isClosed === true) throw new Error('0.4.0 has closed the installation');
   delete installation.env['SLIPWAY_OPEN'];
   await upgrade();
 });
@@ -81,7 +81,7 @@ test('a cluster in Docker is recovered from the backup of 0.4.0', async () => {
 
 test("a StatefulSet's Pod leaves a host whose plug is pulled, and never runs twice", async () => {
   const { kubectl, nodes } = ofRelease(onHosts);
-  const [{ node = '', container = '' } = {}] = await findNodeHosts(kubectl, lab.hosts);
+  const [{ node, container } = { node: '', container: '' }] = await findNodeHosts(kubectl, lab.hosts);
   const writer = await startSingleWriter(kubectl, { name: 'writer', on: node, folder: lab.folder });
   const lostAt = Date.now();
   await lab.pullPlug(container);

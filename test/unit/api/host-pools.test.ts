@@ -1,13 +1,12 @@
 import ssh2 from 'ssh2';
 import { describe, expect, test } from 'vitest';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
-import { parseHostPools } from '../../../api/read/parse-host-pools.ts';
+import { parsePools } from './support/parse-pools.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { secret } from './support/provided-documents.ts';
 import { writeDocuments, writeManifest, type Fields } from './support/small-manifest.ts';
 import { problemsOf } from './support/parse-good.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';
-import { readDocuments } from '../../../api/read/yaml-documents.ts';
 
 const HOST_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g';
 const FINGERPRINT = 'SHA256:EEkf6FxPnv7lcU3g0/76q+lXmrqKogpjNOvILs0u4iY';
@@ -23,8 +22,6 @@ const keySecret = (name: string, key: string, rest: Fields = { type: 'kubernetes
   secret(name, { ...rest, stringData: { 'ssh-privatekey': key } });
 const write = (...documents: readonly Fields[]): string => writeDocuments(documents);
 
-const parsePools = (text: string, options?: Parameters<typeof parseHostPools>[1]) =>
-  parseHostPools(readDocuments(text, options?.source), options);
 const hostsOf = (text: string) => {
   const result = parsePools(text);
   if (!result.ok) throw new Error(result.problems.map(describeProblem).join('\n'));

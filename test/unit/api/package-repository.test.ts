@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { readSigningKey } from '../../../api/read/openpgp-key.ts';
-import { parseHostPools } from '../../../api/read/parse-host-pools.ts';
+import { parsePools } from './support/parse-pools.ts';
 import { problemsOf } from './support/parse-good.ts';
 
 /** A package repository's signing key, as gpg exports it. */
@@ -11,7 +11,7 @@ const KEY = readFileSync(new URL('../../fixtures/packages-key.asc', import.meta.
 const uri = 'http://mirror.lab.example/debian';
 
 const parse = (packageRepository: unknown) =>
-  parseHostPools(
+  parsePools(
     stringify({
       apiVersion: 'slipway.dev/v1alpha1',
       kind: 'SSHHostPool',

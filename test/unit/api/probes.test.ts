@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { nameProbe } from '../../../api/probe.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
-import { parseHostPools } from '../../../api/read/parse-host-pools.ts';
+import { parsePools } from './support/parse-pools.ts';
 import { checkSignal, normalizeSignal } from '../../../api/validation/signals.ts';
 
 const parse = (probe: object, secret?: string) => {
   const spec = { livenessProbes: [probe], hosts: [{ address: 'a' }] };
   const pool = { apiVersion: 'slipway.dev/v1alpha1', kind: 'SSHHostPool', metadata: { name: 'lab' }, spec };
   const secrets = secret === undefined ? [] : [{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'auth' }, stringData: { t: secret } }];
-  const result = parseHostPools([pool, ...secrets].map((document) => stringify(document)).join('---\n'));
+  const result = parsePools([pool, ...secrets].map((document) => stringify(document)).join('---\n'));
   return result.ok ? result.probes[0]?.probes[0] : result.problems.map(describeProblem).join('\n');
 };
 
