@@ -23,7 +23,6 @@ const unrecorded = [
   'adoptKubeadm',
   'answerReader',
   'autoscaleCluster',
-  'awaitPrecautions',
   'closeEndpoints',
   'ensureInfrastructure',
   'findFleets',
