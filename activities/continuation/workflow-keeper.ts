@@ -41,7 +41,10 @@ export type WorkflowKeeper = ReturnType<typeof createWorkflowKeeper>;
 const everyMs = 10_000;
 const sideBySide = 20;
 const few = 4;
-/** Temporal's list can be a moment late. For a person who waits, each workflow is looked up too, unless there are more than these. */
+/**
+ * Temporal's list can still show a workflow that has just ended. Up to this number of workflows, `continueAll` and `listUnmanaged` look each
+ * one up too. Above it they trust the list, because the look-ups would take seconds.
+ */
 const lookedUpAtMost = 100;
 const never = new AbortController().signal;
 
@@ -190,7 +193,7 @@ export function createWorkflowKeeper(deps: Deps) {
   const tryRound = (sure?: Set<string>): Promise<void> =>
     inTurn(never, () => round(sure)).then(() => void failed.delete('installation'), noteFailure('installation'));
 
-  /** @param known the workflows that are known to run */
+  /** @param known IDs of the workflows that the round of `continueAll` has just found running; they are not looked up again */
   const listUnmanaged = async (known?: ReadonlySet<string>): Promise<readonly Unmanaged[]> => {
     const { stored, damaged, ids } = await listStored();
     const sure = known ?? (ids.length > lookedUpAtMost ? idsOfCurrent(await runs.listOpen()) : new Set());

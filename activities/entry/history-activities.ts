@@ -66,7 +66,10 @@ export function createHistoryActivities(deps: {
       return { ...pageOf(await records.readJournal(uid), page), uid, clusters };
     },
 
-    /** Returns the stored states of those clusters that exist. A query would make the worker replay each workflow that it has not cached. */
+    /**
+     * Returns the clusters' states from the store, and leaves out unknown names. It sends no workflow query, because the worker would replay
+     * each workflow that is not in its cache.
+     */
     async readStates({ names }: { names: readonly string[] }): Promise<readonly ClusterState[]> {
       const found = await Promise.all(names.map((name) => records.findByName(name)));
       return found.flatMap((record) => (record && stateOf(record)) ?? []);

@@ -90,7 +90,7 @@ export type Inventory = {
 /** The inventory, and a runner for commands on its hosts that logs in with the inventory's SSH keys. */
 export type HostDeps = { readonly inventory: Inventory; readonly runner: CommandRunner };
 
-/** Gets a new random value after each new host or claim, so that every worker knows when a cluster may have more hosts. */
+/** Store key to which `save` and `claim` write a random value. A changed value shows every worker that its cached list of hosts is stale. */
 const markKey = 'hosts-changed';
 
 export function createInventory({
@@ -144,14 +144,17 @@ export function createInventory({
     const login = await loadJumpLogin(host);
     return login && jumpHosts.through(login);
   };
-  /** The latest `list`, with the mark from before it. `findAt` and `listOf` take only names from it, so that they do not read all hosts. */
+  /**
+   * Cached result of `readAll`, with the value that `markKey` had before the read. `findAt` and `listOf` look up hosts' names in it, and then
+   * read only those hosts from the store.
+   */
   let listed: (Awaited<ReturnType<typeof readEach<HostEntry>>> & { readonly mark: string }) | undefined;
   const readAll = shareReads(async () => {
     const mark = await readMark();
     const names = (await store.list('hosts/')).flatMap((key) => /^hosts\/([^/]+)\/host\.json$/.exec(key)?.[1] ?? []);
     return (listed = { ...(await readEach(names, findEntry)), mark });
   });
-  /** Reads at least the cluster's hosts and the damaged ones. */
+  /** Reads the cluster's hosts and the damaged hosts. Reads all hosts instead if `listed` is stale. */
   const readOf = async (uid: string) => {
     const before = listed;
     if (before?.mark !== (await readMark())) return readAll();

@@ -22,7 +22,7 @@ export type HostPoolsResult =
 /**
  * Reads SSHHostPools and the Secrets with their SSH keys. The file may also describe a cluster; an error anywhere in
  * the file refuses all of it. Returns problems instead of throwing.
- * @param documents with their topology expanded
+ * @param documents the file's documents after `expandTopologies`, because the checks refuse a Cluster that has only a topology
  * @param options.source the file's name, for messages
  */
 export const parseHostPools = (

@@ -120,7 +120,7 @@ export const BUILT_IN_CLASSES: readonly string[] = Object.keys(DEFINITIONS);
 /** Begins the name by which messages call the file of a built-in class. */
 export const BUILT_IN_SOURCE = 'the built-in class';
 
-/** Returns a built-in class with its templates. Empty: there is none of this name. */
+/** Returns the built-in ClusterClass and its templates, or an empty list for an unknown name. */
 export const listClassDocuments = (name: string): readonly Fields[] =>
   Object.entries(DEFINITIONS).flatMap(([each, definition]) => (each === name ? writeClass(name, definition) : []));
 

@@ -16,7 +16,7 @@ export async function awaitEnd(
 ): Promise<void> {
   const hasEnded = async (): Promise<boolean> => {
     const { status, memo } = await withDeadline(session, () => session.client.getHandle(clusterWorkflowId(cluster)).describe(), ms);
-    // Temporal removes a key whose value is an empty list.
+    // A missing key means that no operation runs, because Temporal drops an empty list from the memo.
     const atWork: unknown = memo?.[operationsAtWorkKey] ?? [];
     return status.name === 'COMPLETED' || (Array.isArray(atWork) && !atWork.includes(operationId));
   };

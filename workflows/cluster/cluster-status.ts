@@ -58,7 +58,7 @@ const largest = 16 * 1024;
 
 /**
  * Publishes the cluster's summary in the workflow memo for `slipway get`. The summary is removed as soon as the cluster's state changes and
- * rewritten when the cluster is idle, so each operation adds only two such events, however many steps it has.
+ * rewritten when the cluster is idle, so each operation updates it only twice, however many steps it has.
  */
 export class PublishedSummary {
   /** Version of the state that the published summary describes. */

@@ -11,7 +11,7 @@ type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observeP
 
 /**
  * Returns the request for observing a running cluster before its steps are planned. It counts free hosts only for owners with outdated
- * or deleted Machines. That number decides whether they are upgraded in place, and whether a preview makes or removes a Machine first.
+ * or deleted Machines. The planner needs that count to choose an upgrade in place, and a preview to order removals and new Machines.
  */
 export function factsRequest(state: ClusterState, allocation: ClusterAllocation): FactsRequest {
   const { identity: cluster, machines, desired } = state;
