@@ -52,8 +52,7 @@ export async function continueCluster(
   await repairRecord(deps, name);
   const first = await inspect(deps, name, asker);
   const movedOn = await findMovedOn(deps, first, () => inspect(deps, name, asker));
-  const onHosts = first.state?.machines.some(({ infrastructure }) => infrastructure.ssh !== undefined) ? first.state : undefined;
-  const ownHosts = (onHosts && (await deps.findOwnHosts?.(onHosts.identity).catch(ifDamaged(undefined)))) ?? new Map();
+  const ownHosts = (first.state && (await deps.findOwnHosts?.(first.state.identity).catch(ifDamaged(undefined)))) ?? new Map();
   const isKept = first.decision.action === 'leave' && movedOn === undefined;
   if (isKept && (first.state === undefined || withOwnHosts(first.state, ownHosts) === first.state)) return undefined;
   const why = isKept ? ['Slipway runs on another host'] : first.decision.reasons;
