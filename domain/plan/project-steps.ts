@@ -19,14 +19,14 @@ import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
 import { recordUpgradeWays, lacksSpareHost } from '../rollout/upgrade-way.ts';
 import { recordWindows } from './decide-windows.ts';
 import { templateWhileHeld } from './control-plane-rollout.ts';
-import { findSuccessors, noteNoSpareHost, mayLeaveFirst, withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
+import { couldFreeHost, noteNoSpareHost, mayLeaveFirst, withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
 import type { Operation } from '../state/operation.ts';
 import { APPROVAL_GATES } from '../../api/approval-gates.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { machinesByName } from '../state/operations-of.ts';
 import { predictRounds, type Round } from './repeat-rounds.ts';
-import { describeOwner, findOwner, ownersIn } from '../state/owner.ts';
+import { describeOwner, findOwner, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits'>;
 
@@ -178,19 +178,14 @@ function projectSurge(state: ClusterState, surge: readonly PlannedSurge[], lacks
   const { placed = [], unplaced = [] } = Object.groupBy(surge, (each) =>
     lacksHost(each) && mayLeaveFirst(state, each) ? 'unplaced' : 'placed',
   );
-  return nameNewMachines(noteNoSpareHost(state, unplaced), placed);
+  return nameNewMachines(noteNoSpareHost(state, unplaced.map(ownerOf)), placed);
 }
 
-/** Like `handleAllocationFailure`, lets a deleted Machine leave first if no host is free for its successor. */
+/** Makes the preview remove a deleted Machine first if no host is free for its replacement, as `handleAllocationFailure` does in the workflow. */
 function projectSuccessors(state: ClusterState, { freeHosts }: PlanFacts): ClusterState {
-  const full = ownersIn(state.desired).filter((owner) => freeHosts?.known === true && freeHosts.value[describeOwner(owner)] === 0);
-  return noteNoSpareHost(
-    state,
-    findSuccessors(
-      state,
-      full.map(({ role, name }) => ({ role, owner: name })),
-    ),
-  );
+  const isFull = (owner: Owner): boolean => freeHosts?.known === true && freeHosts.value[describeOwner(owner)] === 0;
+  const owners = ownersIn(state.desired).filter((owner) => isFull(owner) && couldFreeHost(state, owner));
+  return noteNoSpareHost(state, owners);
 }
 
 /** Names new Machines "demo-cp-(new 1)" and so on, because their real names are not known yet. */

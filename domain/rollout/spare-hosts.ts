@@ -2,10 +2,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { machinesOf, mapOwners, describeOwner, type Owner } from '../state/owner.ts';
-import type { PlannedSurge } from '../state/plan-parts.ts';
 import { withOperation } from '../state/update-state.ts';
-
-type OfOwner = Pick<PlannedSurge, 'role' | 'owner'>;
 
 /** True if an old Machine may be removed before its replacement joins. With one control plane, that would remove etcd's last member. */
 export function mayLeaveFirst({ desired }: Pick<ClusterState, 'desired'>, { role }: Pick<Owner, 'role'>): boolean {
@@ -16,21 +13,21 @@ export function mayLeaveFirst({ desired }: Pick<ClusterState, 'desired'>, { role
  * Records that no free host was found for an additional Machine. The operation then continues as with `maxSurge: 0`: a
  * Machine is removed first, and its host is used for the new one.
  */
-export function noteNoSpareHost(state: ClusterState, lacking: readonly OfOwner[]): ClusterState {
-  return lacking.reduce((before, { role, owner: name }) => noteFor(before, { role, name }), state);
+export function noteNoSpareHost(state: ClusterState, owners: readonly Owner[]): ClusterState {
+  return owners.reduce(noteFor, state);
 }
 
 export function hasDeletedMachine({ machines }: ClusterState, owner: Owner): boolean {
   return machinesOf(machines, owner).some(({ deletion }) => deletion !== undefined);
 }
 
-/** Returns those of the new Machines that replace a deleted one, and could get its host if it left first. */
-export function findSuccessors(state: ClusterState, missing: readonly OfOwner[]): readonly OfOwner[] {
-  return missing.filter(({ role, owner: name }) => {
-    const owner = { role, name };
-    const leavesFirst = operationOfOwner(state, owner)?.withoutSpareHost?.includes(describeOwner(owner)) === true;
-    return !leavesFirst && mayLeaveFirst(state, owner) && hasDeletedMachine(state, owner);
-  });
+/** True if the owner could free a host by removing its deleted Machine first, and `noteNoSpareHost` has not recorded that yet. */
+export function couldFreeHost(state: ClusterState, owner: Owner): boolean {
+  return !hasNoSpareHost(state, owner) && mayLeaveFirst(state, owner) && hasDeletedMachine(state, owner);
+}
+
+function hasNoSpareHost(state: Pick<ClusterState, 'operations'>, owner: Owner): boolean {
+  return operationOfOwner(state, owner)?.withoutSpareHost?.includes(describeOwner(owner)) === true;
 }
 
 function noteFor(state: ClusterState, owner: Owner): ClusterState {
@@ -45,8 +42,7 @@ export function withoutSurgeIfNoHosts(state: Pick<ClusterState, 'desired' | 'ope
   const { desired, operations } = state;
   if (operations.every(({ withoutSpareHost }) => withoutSpareHost === undefined)) return desired;
   return mapOwners(desired, (wanted, owner) => {
-    const isWithout =
-      mayLeaveFirst(state, owner) && operationOfOwner(state, owner)?.withoutSpareHost?.includes(describeOwner(owner)) === true;
+    const isWithout = mayLeaveFirst(state, owner) && hasNoSpareHost(state, owner);
     return isWithout ? { ...wanted, rollout: { ...wanted.rollout, maxSurge: 0 } } : wanted;
   });
 }

@@ -7,11 +7,12 @@ import { touchesOwner } from '../../domain/state/scope.ts';
 import { passingErrors } from '../../domain/progress/outlast-failure.ts';
 import { nameMissingMachines, type NamedMachine, replicasToName } from '../../domain/plan/name-machines.ts';
 import type { PlannedSurge } from '../../domain/state/plan-parts.ts';
-import { findSuccessors, noteNoSpareHost, mayLeaveFirst } from '../../domain/rollout/spare-hosts.ts';
+import { couldFreeHost, noteNoSpareHost, mayLeaveFirst } from '../../domain/rollout/spare-hosts.ts';
 import type { Wait } from '../../domain/state/wait.ts';
 import { isFailure } from '../steps/repeat-kubeadm.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import { toEvidence } from '../details/evidence.ts';
+import { ownerOf } from '../../domain/state/owner.ts';
 
 /** The cluster's state when an allocation for new Machines began, its Running operations, and the surge Machines that were requested. */
 type Attempt = { readonly state: ClusterState; readonly running: readonly Operation[]; readonly surge: readonly PlannedSurge[] };
@@ -28,9 +29,9 @@ export function handleAllocationFailure(inbox: ClusterInbox, error: unknown, { s
     throw error;
   }
   const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
-  const successors = findSuccessors(state, missing);
-  if ((successors.length > 0 || surge.some((each) => mayLeaveFirst(state, each))) && isFailure(error, 'NoHostError')) {
-    inbox.update((current) => noteNoSpareHost(current, [...surge, ...successors]));
+  const freeing = missing.map(ownerOf).filter((owner) => couldFreeHost(state, owner));
+  if ((freeing.length > 0 || surge.some((each) => mayLeaveFirst(state, each))) && isFailure(error, 'NoHostError')) {
+    inbox.update((current) => noteNoSpareHost(current, [...surge.map(ownerOf), ...freeing]));
     return [];
   }
   const evidence = allocationEvidence(error, state);

@@ -6,13 +6,14 @@ import { applying } from '../support/commands.ts';
 import { newestOperation } from '../support/newest-operation.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import { ownerOf } from '../../../../domain/state/owner.ts';
 
 test('the lack of a spare host wakes the workflow once, because nothing else would make it plan again', () => {
   const state = acceptedCluster();
   const surge = [{ role: 'control-plane', owner: state.desired.controlPlane.name, count: 1, reasons: [] }] as const;
-  const noted = noteNoSpareHost(state, surge);
+  const noted = noteNoSpareHost(state, surge.map(ownerOf));
   expect(noted).not.toBe(state);
-  expect(noteNoSpareHost(noted, surge)).toBe(noted);
+  expect(noteNoSpareHost(noted, surge.map(ownerOf))).toBe(noted);
 });
 
 const replacing = (shape: Shape): ClusterState => {
@@ -33,7 +34,7 @@ test.for([
 test('the only control plane waits for a free host, also if its operation has already gone without a surge', () => {
   const fresh = replacing({ workers: 0 });
   const surge = [{ role: 'control-plane', owner: fresh.desired.controlPlane.name, count: 1, reasons: [] }] as const;
-  for (const state of [fresh, noteNoSpareHost(fresh, surge)]) {
+  for (const state of [fresh, noteNoSpareHost(fresh, surge.map(ownerOf))]) {
     const { steps, waits } = projectSteps(state, newestOperation(state).id, factsOf(state));
     expect(steps.flatMap(({ quorum }) => quorum?.after.voters ?? [])).toEqual([2, 1]);
     expect(waits).toMatchObject([{ reasons: [expect.stringContaining('host add')] }]);
