@@ -19,6 +19,16 @@ function suggestions(): readonly string[] {
   return [...new Set(found.map(([, words = '']) => words.trim()))].filter((words) => !/^(setup |[a-z ]+ 1$)/.test(words));
 }
 
+/** Returns every `slipway …` command in the manual's code blocks and code spans. */
+function documented(): readonly string[] {
+  const pages = globSync(['{README,CHANGELOG}.md', 'docs/*.md'], { cwd: root }).map((file) => readFileSync(join(root, file), 'utf8'));
+  const found = pages.flatMap((page) => [
+    ...page.replaceAll('\\\n', ' ').matchAll(/(?<=^(?:\$ |npx |\w+=\S+ )?|&& )slipway ([a-z][^#>|&\n]*)/gm),
+    ...page.matchAll(/`(?:npx )?slipway\s([a-z][^`>|&]*)/g),
+  ]);
+  return [...new Set(found.map(([, words = '']) => words.trim().replaceAll(/\s+/g, ' ')))].filter((words) => !words.startsWith('setup '));
+}
+
 /** Returns the words of a command line that name no command or flag. */
 function unknownWords(command: Command, [first, ...rest]: readonly string[]): readonly string[] {
   if (first === undefined || first === 'help') return [];
@@ -30,8 +40,11 @@ function unknownWords(command: Command, [first, ...rest]: readonly string[]): re
   );
 }
 
-test('each command that a message suggests exists, with its flags', async () => {
-  const all = suggestions();
+test.each([
+  ['a message suggests', suggestions],
+  ['the manual shows', documented],
+])('each command that %s exists, with its flags', async (_, list) => {
+  const all = list();
   expect(all.length).toBeGreaterThan(100);
   const programs = new Map<string, Command>();
   for (const [verb = ''] of all.map((line) => line.split(' '))) programs.set(verb, programs.get(verb) ?? (await buildProgram([verb])));
