@@ -47,7 +47,7 @@ export class BackupKeyError extends Error {
   override readonly name = 'BackupKeyError';
 
   constructor(where: string, keyId: string, known: readonly { readonly keyId: string }[], olderId?: string) {
-    const at = known.map((key) => key.keyId).join(', ') || 'none';
+    const at = [...new Set(known.map((key) => key.keyId))].join(', ') || 'none';
     const older = olderId === undefined ? '' : ` The available keys open the older backup ${olderId}, which --backup ${olderId} chooses.`;
     super(
       `${where} is encrypted with backup key ${keyId}; available keys: ${at}. Nothing of it was used. Pass the file from slipway backup key export with --key FILE.${older}`,

@@ -67,6 +67,12 @@ async function setUp() {
   return { keys, check, put };
 }
 
+test('a backup key that is both stored and supplied is named once', async () => {
+  const { keys, check } = await setUp();
+  await keys.import([anothers], 'somebody');
+  await expect(check(anothers)).rejects.toThrow(`available keys: ${anothers.keyId}. `);
+});
+
 test('after a rotation, an exported key gets an adoption its newest backup, and a recovery the advice to choose it', async () => {
   const { check, put } = await setUp();
   const newer = '20261122-000000-abcdef';
