@@ -9,13 +9,13 @@ import type { Installation } from './installation.ts';
 const suggestion = /(?:^ {13}|: +|, then )(?:npx slipway|slipway|node \S+) (.*?)(?= {3}\(|, then |$)/gm;
 
 /**
- * Returns the follow-up commands that a failed command suggests. Leaves out commands that contain a placeholder, and `slipway adopt`, which
- * works only after Temporal's database was lost.
+ * Returns the follow-up commands that a failed command suggests. Leaves out commands that contain a placeholder, `slipway adopt`, which
+ * works only after Temporal's database was lost, and `slipway up --close`, which a warning suggests wherever Temporal's server is not built.
  */
 export function suggestionsOf({ code, stdout, stderr }: CliResult): readonly string[] {
   expect(code).not.toBe(0);
   const commands = [...`${stdout}${stderr}`.matchAll(suggestion)].map(([, command = '']) => command);
-  return [...new Set(commands)].filter((command) => !/[A-Z]{3}|^adopt /.test(command));
+  return [...new Set(commands)].filter((command) => !/[A-Z]{3}|^adopt |^up --close$/.test(command));
 }
 
 /** Splits a command line into words as a shell does, for lines whose only quoting is double quotes. */
