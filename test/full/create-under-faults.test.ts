@@ -98,7 +98,7 @@ test('the CLI describes a cluster that was created under faults, and reaches its
   for (const part of [`Cluster/${cluster}`, `Machine/${controlPlane}`, `Machine/${worker}`]) expect(tree).toContain(part);
   expect(withoutBackups(tree)).not.toMatch(/\bFalse\b|\bUnknown\b/);
   expect(JSON.parse(await installation.succeed(['status', '-o', 'json']))).toMatchObject({ healthy: true });
-  expect(await installation.succeed(['version'])).toMatch(/v?24\./);
+  expect(await installation.succeed(['version'])).toContain(process.version);
 
   expect(await installation.succeed(['logs', controlPlane ?? '', '--lines', '20'])).toContain('kubelet');
   expect(await installation.succeed(['ssh', worker ?? '', '--', 'hostname'])).toBe(`${worker}\n`);
