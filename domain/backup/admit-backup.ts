@@ -11,8 +11,8 @@ import { runningSteps } from '../state/plan-parts.ts';
 export function findBackupRefusal(state: ClusterState, { isLast }: { readonly isLast?: true } = {}): string | undefined {
   const { name } = state.identity;
   const operation = state.operations.find((candidate) => hasRank(candidate, 'recovery') && isOpen(candidate));
-  // A recovery ends only with the changes that it continues, and an upgrade takes a backup.
-  const isOwn = runningSteps(state).some(({ kind }) => kind === 'TakeBackup');
+  // A recovery ends only with the changes that it continues, and an upgrade or a rotation of keys takes a backup.
+  const isOwn = runningSteps(state).some(({ kind }) => kind === 'TakeBackup' || kind === 'RotateKeys');
   // A restored cluster takes writes, and its recovery may stay Blocked for days.
   const serves = operation?.phase === 'Blocked' && state.recovery?.restored === true;
   if (operation !== undefined && isLast !== true && !isOwn && !serves) {

@@ -38,8 +38,8 @@ test('a cluster can be backed up again once its recovery has succeeded', () => {
   expect(findBackupRefusal(recovering('Succeeded'))).toBeUndefined();
 });
 
-test('an upgrade at the end of a recovery gets its backup', () => {
-  expect(findBackupRefusal(recordStarted(recovering('Running'), { kind: 'TakeBackup', reasons: [] }, now))).toBeUndefined();
+test.for(['TakeBackup', 'RotateKeys'] as const)('the step %s gets its backup at the end of a recovery', (kind) => {
+  expect(findBackupRefusal(recordStarted(recovering('Running'), { kind, reasons: [] }, now))).toBeUndefined();
 });
 
 test('a restored cluster is backed up while its recovery is Blocked', () => {
