@@ -4,7 +4,7 @@ import { isOpen } from '../state/operation.ts';
 import { withOperation } from '../state/update-state.ts';
 import { isWaitingForWindow } from '../state/windows.ts';
 import { accept, refuse, type Accepted, type Caller, type Decision } from './command.ts';
-import { overrideCommand } from '../holds/window.ts';
+import { overrideCommand, windowHoldUps } from '../holds/window.ts';
 
 /** Frees the operation that a command has started or attached to from the maintenance windows, if the user has asked for that. */
 export function allowOutsideWindow(accepted: Accepted, { outsideWindow: reason, actor }: Caller, now: number): Decision {
@@ -32,7 +32,10 @@ export function resumeOutsideWindow(state: ClusterState, { operationId }: Outsid
   if (desired.maintenanceSchedule === undefined) return refuse('Conflict', `${cluster} has no maintenance windows`);
   if (paused !== undefined) return refuse('Conflict', `${cluster} is paused. To resume it first: slipway resume ${cluster}`);
   const waiting = named.filter((operation) => isWaitingForWindow(state, operation));
-  const candidates = waiting.length > 0 ? waiting : named.filter((each) => each.phase === 'Running' && operationKind(each).keepsToWindows);
+  // A recovery or a scale does not keep to the windows, but may have a rollout that does.
+  const held = new Set(windowHoldUps(state).map((wait) => wait.operationId));
+  const running = named.filter((each) => each.phase === 'Running' && (operationKind(each).keepsToWindows || held.has(each.id)));
+  const candidates = waiting.length > 0 ? waiting : running;
   const [only, ...others] = candidates;
   if (only === undefined) {
     const which = operationId === undefined ? `${cluster} has no` : `${operationId} is no`;

@@ -8,6 +8,8 @@ import { autoscaleGroup } from '../../../../domain/commands/autoscale.ts';
 import { decide, type CommandName, type Requests } from '../../../../domain/commands/commands.ts';
 import { correctDrift } from '../../../../domain/commands/correct-drift.ts';
 import { beginMaintenance } from '../../../../domain/commands/maintain.ts';
+import { overrideCommand, windowHoldUps } from '../../../../domain/holds/window.ts';
+import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { requestEntries } from '../../../../domain/journal/journal.ts';
 import { currentNotices } from '../../../../domain/notices/decide-notices.ts';
 import { orderOf } from '../../../../domain/plan/agreed-plan.ts';
@@ -150,6 +152,15 @@ describe.each([
     const ended = run(change(waiting, (state) => startOperation({ ...state, phase: 'Provisioning' }, start)));
     expect([stands(ended), names(ended)]).toEqual([['apply Superseded', `${verb} Succeeded`, 'apply Running'], names(waiting)]);
     expect(added(run(at(ended, '20T22:00')), waiting)).not.toEqual([]);
+  });
+
+  test('the advice to begin now works for a recovery that still runs a step', () => {
+    const start = { verb: 'recover', actor, onFailure: 'block', now: waiting.now } as const;
+    const recovering = change(waiting, (state) => startOperation(state, start));
+    const busy = change(recovering, (state) => recordStarted(state, { kind: 'TakeBackup', reasons: [] }, waiting.now));
+    const operationId = 'demo-recover-3';
+    expect(findWaits(busy, busy.now).flatMap(({ next }) => next)).toContain(`${overrideCommand(operationId)}   (begins now)`);
+    expect(windowHoldUps(send(busy, 'resumeOutsideWindow', { actor, operationId, outsideWindow: 'a CVE' }).state)).toEqual([]);
   });
 
   test('the cluster can be deleted', () => {
