@@ -11,7 +11,7 @@ import { runningSteps } from '../state/plan-parts.ts';
 export function findBackupRefusal(state: ClusterState, { isLast }: { readonly isLast?: true } = {}): string | undefined {
   const { name } = state.identity;
   const operation = state.operations.find((candidate) => hasRank(candidate, 'recovery') && isOpen(candidate));
-  // A recovery ends only with the changes that it continues, and an upgrade or a rotation of keys takes a backup.
+  // These steps take a backup, and a recovery waits for them to end. Refusing their backup would block both for good.
   const isOwn = runningSteps(state).some(({ kind }) => kind === 'TakeBackup' || kind === 'RotateKeys');
   // A restored cluster takes writes, and its recovery may stay Blocked for days.
   const serves = operation?.phase === 'Blocked' && state.recovery?.restored === true;

@@ -32,7 +32,7 @@ export function resumeOutsideWindow(state: ClusterState, { operationId }: Outsid
   if (desired.maintenanceSchedule === undefined) return refuse('Conflict', `${cluster} has no maintenance windows`);
   if (paused !== undefined) return refuse('Conflict', `${cluster} is paused. To resume it first: slipway resume ${cluster}`);
   const waiting = named.filter((operation) => isWaitingForWindow(state, operation));
-  // A recovery or a scale does not keep to the windows, but may have a rollout that does.
+  // `describe` advises this command for each of these operations. A recovery can be among them, although its `keepsToWindows` is false.
   const held = new Set(windowHoldUps(state).map((wait) => wait.operationId));
   const running = named.filter((each) => each.phase === 'Running' && (operationKind(each).keepsToWindows || held.has(each.id)));
   const candidates = waiting.length > 0 ? waiting : running;
