@@ -1,5 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { defined } from '../../api/defined.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { seal } from '../../api/secrets/sealed-box.ts';
 import type { SupportAnswer, SupportPart } from '../../domain/status/support.ts';
 import type { ClusterTables } from '../kubernetes/cluster-tables.ts';
@@ -35,6 +36,7 @@ export function createSupportActivities(deps: {
 
   const collect = async (record: ClusterRecord, part: Exclude<SupportPart, { kind: 'histories' }>, found: Findings): Promise<void> => {
     const signal = cancellationSignal();
+    const { hasApi, hasShell } = abilitiesOf(record.desired.controlPlane.infrastructure);
     switch (part.kind) {
       case 'store':
         found.json('store/record.json', record);
@@ -42,10 +44,11 @@ export function createSupportActivities(deps: {
       case 'state':
         return collectState(record, deps, found);
       case 'kubernetes':
-        return collectKubernetes(record, { ...deps, signal }, found);
+        return hasApi ? collectKubernetes(record, { ...deps, signal }, found) : undefined;
       case 'etcd':
         return collectMembers(record, { ...deps, signal }, found);
       case 'machine': {
+        if (!hasShell) return undefined;
         const machine = record.machines.find(({ name }) => name === part.machine);
         if (machine === undefined) return found.missing(`machines/${part.machine}/`, 'the store has no such Machine');
         return collectMachine({ cluster: record.identity, machine, runner: deps.runner, signal, found });

@@ -198,6 +198,15 @@ describe('parts of a support bundle that cannot be collected are named, and the 
     expect(failing.missing[0]).toMatchObject({ reason: 'its command exited with 1: it broke' });
   });
 
+  test('the support bundle of a simulated cluster asks no API and no shell, and misses neither', async () => {
+    const record = sampleRecord({ installation, version: 2, uid, machines: ['demo-cp'] });
+    const { controlPlane } = record.desired;
+    const simulated = { ...controlPlane, infrastructure: { ...controlPlane.infrastructure, inMemory: {} } };
+    await records.save({ ...record, desired: { ...record.desired, controlPlane: simulated }, allocation });
+    const answers = await Promise.all([collect({ kind: 'kubernetes' }), collect({ kind: 'machine', machine: 'demo-cp' })]);
+    expect(answers.flatMap(({ files, missing }) => [...files, ...missing])).toEqual([]);
+  });
+
   test('the support bundle of a deleted cluster has its record, journal and workflow histories', async () => {
     await records.markDeleted(uid, 7_000);
     const answer = await collect({ kind: 'store' });
