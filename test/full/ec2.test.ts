@@ -20,9 +20,9 @@ import { askProvisioner, USER_DATA } from './ask-provisioner.ts';
 
 const command = fileURLToPath(new URL('../../examples/provisioners/ec2.sh', import.meta.url));
 
-const fromPyPI = (version: string, libraries: readonly string[] = []) => ({
+const fromPyPI = (version: string, beside: { readonly python?: string; readonly libraries?: readonly string[] } = {}) => ({
   version,
-  install: async () => installPythonPackages({ part: 'awscli', version, requirement: 'awscli', libraries }),
+  install: async () => installPythonPackages({ part: 'awscli', version, requirement: 'awscli', ...beside }),
 });
 const fromCondaForge = (version: string) => ({
   version,
@@ -36,7 +36,7 @@ const fromCondaForge = (version: string) => ({
 });
 
 /** The oldest client that the example supports (Ubuntu 22.04), and the newest of versions 1 and 2. PyYAML 5.4 no longer builds. */
-const CLIENTS = [fromPyPI('1.22.34', ['PyYAML==5.3.1']), fromPyPI('1.46.3'), fromCondaForge('2.36.47')];
+const CLIENTS = [fromPyPI('1.22.34', { python: '3.10', libraries: ['PyYAML==5.3.1'] }), fromPyPI('1.46.3'), fromCondaForge('2.36.47')];
 
 describe.for(CLIENTS)('with aws $version', ({ install }) => {
   const home = scratchOfFile();

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { partDir } from '../../../config/tool-paths.mjs';
@@ -81,13 +81,18 @@ export function installPythonPackages(wanted: {
   readonly version: string;
   readonly requirement: string;
   readonly libraries?: readonly string[];
+  /** An older Python, such as "3.10", for the package of a distribution that has that one. It comes from conda-forge. */
+  readonly python?: string;
 }): string {
   const folder = partDir(wanted);
   const programs = join(folder, 'bin');
   if (existsSync(join(folder, 'complete'))) return programs;
   rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  run('python3', ['-m', 'venv', folder], `Python 3 with its venv module is needed to run ${wanted.part}`);
+  if (wanted.python === undefined) run('python3', ['-m', 'venv', folder], `Python 3 with its venv module is needed to run ${wanted.part}`);
+  else {
+    const create = ['create', '--yes', '--prefix', folder, '--channel', 'conda-forge', `python=${wanted.python}`, 'pip'];
+    run('micromamba', create, `micromamba is needed to run ${wanted.part} with Python ${wanted.python}`);
+  }
   run(
     join(programs, 'python'),
     [

@@ -42,12 +42,12 @@ export async function unpackOpenStack(): Promise<string> {
   return folder;
 }
 
-/** A version of python-openstackclient. `libraries` pins what a distribution ships with it; undefined for Debian's own package. */
-export type ClientRelease = { readonly version: string; readonly libraries?: readonly string[] };
+/** A version of python-openstackclient. `libraries` and `python` pin what a distribution ships with it; Debian's own package has neither. */
+export type ClientRelease = { readonly version: string; readonly libraries?: readonly string[]; readonly python?: string };
 
 /** Returns a cloud's environment in which `openstack` is the given client. Installs the client when it is first used. */
-export function withClient(env: Readonly<Record<string, string>>, { version, libraries }: ClientRelease): Readonly<Record<string, string>> {
-  if (libraries === undefined) return env;
-  const programs = installPythonPackages({ part: 'openstackclient', version, requirement: 'python-openstackclient', libraries });
+export function withClient(env: Readonly<Record<string, string>>, client: ClientRelease): Readonly<Record<string, string>> {
+  if (client.libraries === undefined) return env;
+  const programs = installPythonPackages({ part: 'openstackclient', requirement: 'python-openstackclient', ...client });
   return { ...env, PATH: `${programs}${delimiter}${env['PATH']}` };
 }

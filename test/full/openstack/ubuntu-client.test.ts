@@ -4,6 +4,7 @@ import { testProgram } from './program-suite.ts';
 describe('with the client of Ubuntu 24.04', () => {
   testProgram({
     version: '6.6.0',
+    python: '3.12',
     libraries: [
       'openstacksdk==3.0.0',
       'osc-lib==3.0.1',
