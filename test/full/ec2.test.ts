@@ -9,8 +9,8 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import type { ProvisionerAnswer } from '../../api/provisioner-protocol.ts';
-import { runCommand } from '../../setup/run-command.mjs';
 import { partDir } from '../../config/tool-paths.mjs';
+import { createCondaEnvironment } from '../conda.ts';
 import { installPythonPackages, startMotoServer, type MotoServer } from '../contract/backup/moto-server.ts';
 import { findFreePorts } from '../e2e/harness/free-ports.ts';
 import { scratchOfFile } from '../scratch.ts';
@@ -22,15 +22,13 @@ const command = fileURLToPath(new URL('../../examples/provisioners/ec2.sh', impo
 
 const fromPyPI = (version: string, beside: { readonly python?: string; readonly libraries?: readonly string[] } = {}) => ({
   version,
-  install: async () => installPythonPackages({ part: 'awscli', version, requirement: 'awscli', ...beside }),
+  install: () => installPythonPackages({ part: 'awscli', version, requirement: 'awscli', ...beside }),
 });
 const fromCondaForge = (version: string) => ({
   version,
   async install(): Promise<string> {
     const folder = partDir({ part: 'awscli', version });
-    if (!existsSync(join(folder, 'bin', 'aws'))) {
-      await runCommand('micromamba', ['create', '-y', '-p', folder, '-c', 'conda-forge', `awscli=${version}`]);
-    }
+    if (!existsSync(join(folder, 'bin', 'aws'))) await createCondaEnvironment(folder, `awscli=${version}`);
     return join(folder, 'bin');
   },
 });

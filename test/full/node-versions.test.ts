@@ -7,7 +7,7 @@ import { createInstallation } from '../e2e/harness/installation.ts';
 import { unpackReleasedHome } from '../e2e/harness/released-home.ts';
 import { scratchOfTest } from '../scratch.ts';
 import { shellIn } from './compose/compose.ts';
-import { installFromConda } from './conda.ts';
+import { installFromConda } from '../conda.ts';
 
 const checkout = fileURLToPath(new URL('../../', import.meta.url));
 

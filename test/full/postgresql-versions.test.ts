@@ -6,7 +6,7 @@ import { parseStoreAddress } from '../../api/store-address.ts';
 import { openStore } from '../../workers/open-store.ts';
 import { startPostgres, type PostgresServer } from '../integration/store/postgres-server.ts';
 import { describeStoreContract } from '../integration/store/store-contract.ts';
-import { installFromConda } from './conda.ts';
+import { installFromConda } from '../conda.ts';
 
 /** The oldest PostgreSQL that docs/store.md names, and the newest. */
 describe.each(['10', '18'])('PostgreSQL %s', (version) => {

@@ -10,7 +10,7 @@ import { cacheDir, partDir } from '../../config/tool-paths.mjs';
 import { findFreePorts } from '../e2e/harness/free-ports.ts';
 import { createInstallation } from '../e2e/harness/installation.ts';
 import { unpackReleasedHome } from '../e2e/harness/released-home.ts';
-import { installFromConda } from './conda.ts';
+import { installFromConda } from '../conda.ts';
 import { scratchOfTest } from '../scratch.ts';
 
 test("`slipway up` replaces the running Temporal of an earlier release and keeps its workflows, with only that release's CLI in the cache", async () => {

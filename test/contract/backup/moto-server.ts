@@ -1,9 +1,11 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { partDir } from '../../../config/tool-paths.mjs';
+import { runCommand } from '../../../setup/run-command.mjs';
+import { createCondaEnvironment } from '../../conda.ts';
 import { findFreePorts } from '../../e2e/harness/free-ports.ts';
 
 const version = '5.2.5';
@@ -24,7 +26,7 @@ export type MotoServer = {
  * Python package index the first time.
  */
 export async function startMotoServer(): Promise<MotoServer> {
-  const python = join(installPythonPackages({ part: 'moto', version, requirement: 'moto[server,s3]' }), 'python');
+  const python = join(await installPythonPackages({ part: 'moto', version, requirement: 'moto[server,s3]' }), 'python');
   const [port] = await findFreePorts(1);
   const child = spawn(python, ['-m', 'moto.server', '-H', '127.0.0.1', '-p', String(port)], { stdio: 'ignore' });
   const endpoint = `http://127.0.0.1:${port}`;
@@ -76,43 +78,24 @@ export async function startMotoServer(): Promise<MotoServer> {
 }
 
 /** Installs a Python package into the cache unless it is there, and returns the folder of its programs. */
-export function installPythonPackages(wanted: {
+export async function installPythonPackages(wanted: {
   readonly part: string;
   readonly version: string;
   readonly requirement: string;
   readonly libraries?: readonly string[];
   /** An older Python, such as "3.10", for the package of a distribution that has that one. It comes from conda-forge. */
   readonly python?: string;
-}): string {
+}): Promise<string> {
   const folder = partDir(wanted);
   const programs = join(folder, 'bin');
   if (existsSync(join(folder, 'complete'))) return programs;
   rmSync(folder, { recursive: true, force: true });
-  if (wanted.python === undefined) run('python3', ['-m', 'venv', folder], `Python 3 with its venv module is needed to run ${wanted.part}`);
-  else {
-    const create = ['create', '--yes', '--prefix', folder, '--channel', 'conda-forge', `python=${wanted.python}`, 'pip'];
-    run('micromamba', create, `micromamba is needed to run ${wanted.part} with Python ${wanted.python}`);
-  }
-  run(
-    join(programs, 'python'),
-    [
-      '-m',
-      'pip',
-      'install',
-      '--quiet',
-      '--disable-pip-version-check',
-      `${wanted.requirement}==${wanted.version}`,
-      ...(wanted.libraries ?? []),
-    ],
-    `the package index has no ${wanted.part}, or cannot be reached`,
-  );
+  if (wanted.python === undefined) await runCommand('python3', ['-m', 'venv', folder]);
+  else await createCondaEnvironment(folder, `python=${wanted.python}`, 'pip');
+  const packages = [`${wanted.requirement}==${wanted.version}`, ...(wanted.libraries ?? [])];
+  await runCommand(join(programs, 'python'), ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', ...packages]);
   writeFileSync(join(folder, 'complete'), '');
   return programs;
-}
-
-function run(command: string, args: readonly string[], why: string): void {
-  const { status, stderr, error } = spawnSync(command, [...args], { encoding: 'utf8', timeout: 300_000 });
-  if (status !== 0) throw new Error(`${why}: ${command} ${args.join(' ')}: ${error?.message ?? stderr}`);
 }
 
 async function answers(endpoint: string): Promise<boolean> {

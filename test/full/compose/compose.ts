@@ -8,7 +8,7 @@ import { toolPath } from '../../../config/tool-paths.mjs';
 import { haproxyImage } from '../../../api/versions.mjs';
 import { docker } from '../../e2e/harness/docker.ts';
 import { note } from '../../e2e/harness/note.ts';
-import { installFromConda } from '../conda.ts';
+import { installFromConda } from '../../conda.ts';
 import { buildTemporal, installCompose, sourceOf } from './programs.ts';
 
 const checkout = fileURLToPath(new URL('../../../', import.meta.url));

@@ -8,6 +8,7 @@ import { buildFromModules } from '../../../setup/go-build.mjs';
 import type { Go } from '../../../setup/go-toolchain.mjs';
 import { runCommand, tryCommand } from '../../../setup/run-command.mjs';
 import { cacheDir, partDir, platformOf } from '../../../config/tool-paths.mjs';
+import { createCondaEnvironment } from '../../conda.ts';
 import { note } from '../../e2e/harness/note.ts';
 
 /** Installs the programs that docker-compose.yml runs, such as Temporal's server, into set-up's cache at their first use. */
@@ -75,9 +76,7 @@ export async function installCompose(wanted?: string): Promise<string | undefine
   const version = wanted ?? '2.40.1';
   const folder = join(cacheDir(), 'docker-compose', version);
   const program = join(folder, 'bin', 'docker-compose');
-  if (!existsSync(program)) {
-    await runCommand('micromamba', ['create', '-y', '-p', folder, '-c', 'conda-forge', `docker-compose=${version}`]);
-  }
+  if (!existsSync(program)) await createCondaEnvironment(folder, `docker-compose=${version}`);
   return program;
 }
 

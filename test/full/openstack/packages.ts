@@ -46,8 +46,8 @@ export async function unpackOpenStack(): Promise<string> {
 export type ClientRelease = { readonly version: string; readonly libraries?: readonly string[]; readonly python?: string };
 
 /** Returns a cloud's environment in which `openstack` is the given client. Installs the client when it is first used. */
-export function withClient(env: Readonly<Record<string, string>>, client: ClientRelease): Readonly<Record<string, string>> {
+export async function withClient(env: Readonly<Record<string, string>>, client: ClientRelease): Promise<Readonly<Record<string, string>>> {
   if (client.libraries === undefined) return env;
-  const programs = installPythonPackages({ part: 'openstackclient', requirement: 'python-openstackclient', ...client });
+  const programs = await installPythonPackages({ part: 'openstackclient', requirement: 'python-openstackclient', ...client });
   return { ...env, PATH: `${programs}${delimiter}${env['PATH']}` };
 }

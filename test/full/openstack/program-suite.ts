@@ -70,7 +70,7 @@ export function testProgram(client: ClientRelease): void {
   beforeAll(async () => {
     // Small pages make the client follow the links to further pages.
     cloud = await startCloud(folder, { pageSize: 2 });
-    env = withClient(cloud.env, client);
+    env = await withClient(cloud.env, client);
     program = withClouds(cloud.cloudsYaml);
   });
   afterAll(() => cloud?.stop());
