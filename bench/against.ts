@@ -121,9 +121,10 @@ try {
   for (const version of releases) await runCommand('docker', ['rmi', ...sides.map((side) => keptImage(side, version))]);
 }
 
-const rows = Object.entries(seconds).map(([work, each]) => {
-  const [theirs, ours] = [median(each.theirs), median(each.ours)];
-  return [work, formatSeconds(theirs), formatSeconds(ours), (ours / theirs).toFixed(2)];
+// Each turn is compared with its neighbour, because a shared host's speed can halve during a run.
+const rows = Object.entries(seconds).map(([work, { theirs, ours }]) => {
+  const ratios = ours.map((took, round) => took / (theirs[round] ?? Number.NaN));
+  return [work, formatSeconds(median(theirs)), formatSeconds(median(ours)), median(ratios).toFixed(2)];
 });
 printTable(['MEDIANS', against, 'THIS CHECKOUT', 'RATIO'], rows);
 await writeResults({ ...(await describeRun()), against, seconds }, 'against');
