@@ -120,10 +120,12 @@ export async function startInstallation(terminalCount: number, { hasMishaps }: {
 
   async function whileDown(act: () => Promise<unknown>): Promise<void> {
     await Promise.all([kill(worker), ownTemporal().stop()]);
-    await act();
-    await ownTemporal().start();
-    await prepareNamespace(session, { retain: false });
-    worker = await launch();
+    // Starts again also after an error, so that one story's fault does not end all later ones.
+    await act().finally(async () => {
+      await ownTemporal().start();
+      await prepareNamespace(session, { retain: false });
+      worker = await launch();
+    });
   }
 
   async function slipway(words: readonly string[]): Promise<Ended> {

@@ -155,7 +155,8 @@ export class StoryCluster {
     if (part === 'home') this.belongings.forget();
     if (part !== 'home' || this.#copied === undefined) return;
     this.forget();
-    this.judge.protect(without(this.simulated.machines, this.#copied.machines));
+    // The story may have deleted the cluster since the copy.
+    this.judge.protect(without(this.#installation.world.find(this.name)?.machines ?? [], this.#copied.machines));
   }
 
   forget(): void {
