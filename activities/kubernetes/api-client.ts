@@ -12,7 +12,7 @@ import {
 import { ClusterCache } from '../runtime/cluster-cache.ts';
 import type { ClusterCredentials } from '../pki/cluster-credentials.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
-import { boundAnswers } from './bounded-answers.ts';
+import { boundAnswers, unlessRefused } from './bounded-answers.ts';
 import { ObjectApi } from './object-api.ts';
 
 const credentialHours = 1;
@@ -75,12 +75,12 @@ function createClients(kubeconfig: string): ApiClients {
   const config = new KubeConfig();
   config.loadFromString(kubeconfig);
   const server = config.getCurrentCluster()?.server ?? '';
-  const configure = (signal: AbortSignal) =>
+  const configure = (signal: AbortSignal, post: Middleware['post'] = unlessRefused) =>
     createConfiguration({
       baseServer: new ServerConfiguration(server, {}),
       authMethods: { default: config },
       httpApi: boundAnswers(),
-      promiseMiddleware: [endWith(signal)],
+      promiseMiddleware: [{ pre: endWith(signal), post }],
     });
   return {
     config,
@@ -89,16 +89,14 @@ function createClients(kubeconfig: string): ApiClients {
     apps: (signal) => new AppsV1Api(configure(signal)),
     certificates: (signal) => new CertificatesV1Api(configure(signal)),
     coordination: (signal) => new CoordinationV1Api(configure(signal)),
-    objects: (signal) => new ObjectApi(configure(signal)),
+    // ObjectApi reads a refusal's warnings before it throws.
+    objects: (signal) => new ObjectApi(configure(signal, async (response) => response)),
   };
 }
 
-function endWith(signal: AbortSignal): Middleware {
-  return {
-    pre: async (context) => {
-      context.setSignal(signal);
-      return context;
-    },
-    post: async (context) => context,
+function endWith(signal: AbortSignal): Middleware['pre'] {
+  return async (context) => {
+    context.setSignal(signal);
+    return context;
   };
 }

@@ -1,4 +1,5 @@
 import {
+  ApiException,
   IsomorphicFetchHttpLibrary,
   ResponseContext,
   wrapHttpLibrary,
@@ -85,6 +86,19 @@ function isBusy(asked: string, status: number): boolean {
 export function messageOf(answer: string): string {
   const status = parseJson(answer);
   return typeof status === 'object' && status !== null && 'message' in status ? String(status.message).slice(0, 300) : '';
+}
+
+/**
+ * Passes on an answer of success. For any other, throws the library's error with the API server's own message, because the library's
+ * message has the whole JSON and all headers.
+ */
+export async function unlessRefused(response: ResponseContext): Promise<ResponseContext> {
+  const { httpStatusCode: code, headers } = response;
+  if (code < 300) return response;
+  const body = await response.body.text();
+  const reason = messageOf(body);
+  const message = `the API server answered ${code}${reason === '' ? '' : `: ${reason}`}`;
+  throw Object.assign(new ApiException(code, '', body, headers), { message });
 }
 
 /** Wraps the Kubernetes client's HTTP library to add a response size limit and an idle timeout. */

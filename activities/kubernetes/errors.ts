@@ -1,6 +1,4 @@
-import { z } from 'zod';
 import { scrub } from '../../domain/secrets/scrub.ts';
-import { parseJson } from '../store/store-json.ts';
 import { FinalError } from '../runtime/final-error.ts';
 
 const shown = 5;
@@ -96,11 +94,9 @@ export function statusOf(error: unknown): number | undefined {
   return typeof error === 'object' && error !== null && 'code' in error && typeof error.code === 'number' ? error.code : undefined;
 }
 
-/** Returns the API server's own message for a request that it refused, without the headers that the client library adds. */
+/** Returns why a request failed, without secrets. */
 export function describeApiError(error: unknown): string {
-  const { body = '' } = z.object({ body: z.string() }).safeParse(error).data ?? {};
-  const { message } = z.object({ message: z.string() }).safeParse(parseJson(body)).data ?? {};
-  return scrub(message ?? (error instanceof Error ? error.message : String(error))).slice(0, 500);
+  return scrub(error instanceof Error ? error.message : String(error)).slice(0, 500);
 }
 
 /** Statuses for an object that does not exist (404), or that another writer has changed or replaced (409). */

@@ -10,6 +10,7 @@ import {
 import { z } from 'zod';
 import type { ObjectQuery } from '../../api/cluster-check.ts';
 import { writeSelector } from '../../api/label-selector.ts';
+import { unlessRefused } from './bounded-answers.ts';
 import { ifThere } from './errors.ts';
 import { PAGE_ITEMS, SECRETS_PER_PAGE } from './list-all.ts';
 
@@ -112,7 +113,8 @@ export class ObjectApi extends KubernetesObjectApi {
     for (const [, text = ''] of (response.headers['warning'] ?? '').matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)) {
       this.#warnings.push(text.replaceAll(/\\(.)/g, '$1'));
     }
-    if (type !== rawJson || response.httpStatusCode !== 200) return super.processResponse(response, type);
+    await unlessRefused(response);
+    if (type !== rawJson) return super.processResponse(response, type);
     const answer: T = JSON.parse(await response.body.text());
     return answer;
   }

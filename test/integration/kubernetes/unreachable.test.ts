@@ -24,3 +24,14 @@ test("a timeout while an object's kind is looked up is reported as a timeout", a
   const reading = (await clientsOf(access)).objects(limit.signal).readPages({ apiVersion: 'v1', kind: 'Pod' }, () => undefined);
   await expect(reading).rejects.toMatchObject({ name: 'TimeoutError', message: expect.stringContaining('no answer in time') });
 });
+
+test.for([
+  [JSON.stringify({ kind: 'Status', message: 'nodes is forbidden', code: 403 }), 'the API server answered 403: nodes is forbidden'],
+  ['<html>a proxy</html>', 'the API server answered 403'],
+])('a refusal with the body %s gives its status and message, without headers or JSON', async ([body, message]) => {
+  const { access, clientsOf } = await startApiServer((_request, response) => response.writeHead(403).end(body));
+  const [{ core, objects }, { signal }] = [await clientsOf(access), new AbortController()];
+  await expect(core(signal).listNode()).rejects.toMatchObject({ code: 403, message });
+  const reading = objects(signal).readPages({ apiVersion: 'v1', kind: 'Pod' }, () => undefined);
+  await expect(reading).rejects.toMatchObject({ code: 403, message: `Failed to fetch resource metadata for v1/Pod: ${message}` });
+});
