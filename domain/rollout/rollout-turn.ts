@@ -78,7 +78,7 @@ export function isBeforeTurn(state: ClusterState, deployment: DesiredMachineDepl
 }
 
 export function turnWait({ desired }: ClusterState, { name: subject }: DesiredMachineDeployment): Wait {
-  return { subject, role: 'worker', reasons: [`control plane ${desired.controlPlane.name} is replaced first`], cause: { type: 'turn' } };
+  return { subject, role: 'worker', reasons: [`control plane ${desired.controlPlane.name} is rolled out first`], cause: { type: 'turn' } };
 }
 
 /**

@@ -352,14 +352,14 @@ describe('order of a rollout, pauses and gates', () => {
 
   test.each<readonly [string, ClusterState, readonly string[]]>([
     ['nothing is rolled out if nothing has changed', worldOf(wanted(3, [{ replicas: 2 }])).state, []],
-    ['the control plane goes first', up, ['control plane demo-control-plane is replaced first']],
+    ['the control plane goes first', up, ['control plane demo-control-plane is rolled out first']],
     [
       'pools still wait while the last old control plane is being removed',
       leaving(withMachine(joined(replaced(up), 'cp-1'), 'cp-1', { version: older })),
-      ['control plane demo-control-plane is replaced first'],
+      ['control plane demo-control-plane is rolled out first'],
     ],
     ['pools are rolled out once the control plane is replaced', uploaded(replaced(up)), []],
-    ['a paused control plane holds up pools that need its version', paused(up), ['control plane demo-control-plane is replaced first']],
+    ['a paused control plane holds up pools that need its version', paused(up), ['control plane demo-control-plane is rolled out first']],
     [
       'a paused control plane does not hold up pools that keep their version',
       paused(upgrading({}, (before) => withPools(image('b'))(withControlPlane({ version: newer })(before)))),

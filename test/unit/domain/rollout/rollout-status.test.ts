@@ -63,7 +63,7 @@ describe('the status of a rollout', () => {
     expect(ownerOf(rolling, 'demo-md-0')).toMatchObject({
       updated: 0,
       outdated: 2,
-      waitsFor: ['control plane demo-control-plane is replaced first'],
+      waitsFor: ['control plane demo-control-plane is rolled out first'],
     });
     const desired = withPools({ minReadySeconds: 60, ...image('other:1') })(older.desired);
     const state = rollTo(older, desired);
