@@ -55,6 +55,8 @@ test('after an upgrade of Slipway on PostgreSQL, a change in place ends without 
   const cloudCalls = (): string => readFileSync(join(root, 'tmp/cloud/calls'), 'utf8');
   const calls = cloudCalls();
   installation.env['SLIPWAY_STORE'] = await restoreReleasedStore(root, postgres);
+  // The store names the Docker engine of the computer on which the fixture was made.
+  installation.env['SLIPWAY_REPLACE_ENGINE'] = 'vm/WSNU:FBED:IVEF:OHUG:LPIM:PQWH:NHQY:UXG4:3V6J:QYTE:NRDV:2SLS';
   await installation.up();
   const machines = await lines('get machines --cluster tuned -o name');
   expect(machines).toHaveLength(6);
