@@ -52,7 +52,8 @@ test('after an upgrade of Slipway on PostgreSQL, a change in place ends without 
   const { installation, succeed, lines, plan, approve } = await unpack('a930135a-hosts');
   const { root } = installation.home;
   const backups = listReleasedBackups(root, 'tuned');
-  const cloudCalls = (): string => readFileSync(join(root, 'tmp/cloud/calls'), 'utf8');
+  // Leaves out the PrepareRequest, which a pool repeats for the clusters of an earlier release.
+  const cloudCalls = (): string => readFileSync(join(root, 'tmp/cloud/calls'), 'utf8').replaceAll('PrepareRequest\n', '');
   const calls = cloudCalls();
   installation.env['SLIPWAY_STORE'] = await restoreReleasedStore(root, postgres);
   // The store names the Docker engine of the computer on which the fixture was made.
