@@ -137,7 +137,7 @@ test('a remediation keeps the machine in breakfix, also across a recovery and a 
   await expectUntouched();
 });
 
-test('rollout restart replaces the other worker, and goes on by itself once the claim is deleted', async () => {
+test('rollout restart replaces the other worker, and goes on by itself once the claim and its retained volume are deleted', async () => {
   await slipway('scale', pool(), '--replicas', '2');
   const before = await workers();
   expect(await slipway('rollout', 'restart', pool(), '--yes', '--detach')).toContain(claim);
@@ -146,6 +146,8 @@ test('rollout restart replaces the other worker, and goes on by itself once the 
   await expectUntouched();
   await kubectl('delete', 'statefulset', 'db');
   await kubectl('delete', 'pvc', 'data-db-0');
+  await waitsFor(`retained volume ${holder}`);
+  await kubectl('delete', 'pv', holder);
   await untilPhase('Succeeded');
   expect(await workers()).not.toContain(holder);
 });
