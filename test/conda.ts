@@ -4,7 +4,7 @@ import { runCommand } from '../setup/run-command.mjs';
 
 /** Installs packages of conda-forge, such as "postgresql=18", at `prefix`. micromamba keeps the downloads. */
 export async function createCondaEnvironment(prefix: string, ...specs: string[]): Promise<void> {
-  await runCommand('micromamba', ['create', '--yes', '--prefix', prefix, '--channel', 'conda-forge', ...specs]);
+  await runCommand('micromamba', ['create', '--yes', '--prefix', prefix, '--channel', 'conda-forge', ...specs], { timeoutMs: 30 * 60_000 });
 }
 
 /**

@@ -90,10 +90,11 @@ export async function installPythonPackages(wanted: {
   const programs = join(folder, 'bin');
   if (existsSync(join(folder, 'complete'))) return programs;
   rmSync(folder, { recursive: true, force: true });
-  if (wanted.python === undefined) await runCommand('python3', ['-m', 'venv', folder]);
+  const limit = { timeoutMs: 300_000 };
+  if (wanted.python === undefined) await runCommand('python3', ['-m', 'venv', folder], limit);
   else await createCondaEnvironment(folder, `python=${wanted.python}`, 'pip');
   const packages = [`${wanted.requirement}==${wanted.version}`, ...(wanted.libraries ?? [])];
-  await runCommand(join(programs, 'python'), ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', ...packages]);
+  await runCommand(join(programs, 'python'), ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', ...packages], limit);
   writeFileSync(join(folder, 'complete'), '');
   return programs;
 }
