@@ -121,7 +121,7 @@ try {
   for (const version of releases) await runCommand('docker', ['rmi', ...sides.map((side) => keptImage(side, version))]);
 }
 
-// Each turn is compared with its neighbour, because a shared host's speed can halve during a run.
+// RATIO is the median of ours / theirs in each round, because a shared host's speed can halve between rounds.
 const rows = Object.entries(seconds).map(([work, { theirs, ours }]) => {
   const ratios = ours.map((took, round) => took / (theirs[round] ?? Number.NaN));
   return [work, formatSeconds(median(theirs)), formatSeconds(median(ours)), median(ratios).toFixed(2)];

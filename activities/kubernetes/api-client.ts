@@ -89,7 +89,7 @@ function createClients(kubeconfig: string): ApiClients {
     apps: (signal) => new AppsV1Api(configure(signal)),
     certificates: (signal) => new CertificatesV1Api(configure(signal)),
     coordination: (signal) => new CoordinationV1Api(configure(signal)),
-    // ObjectApi reads a refusal's warnings before it throws.
+    // ObjectApi calls `unlessRefused` itself, after it has read the response's Warning headers.
     objects: (signal) => new ObjectApi(configure(signal, async (response) => response)),
   };
 }

@@ -89,8 +89,8 @@ export function messageOf(answer: string): string {
 }
 
 /**
- * Passes on an answer of success. For any other, throws the library's error with the API server's own message, because the library's
- * message has the whole JSON and all headers.
+ * Returns a 2xx response unchanged. Otherwise throws an ApiException whose message has only the HTTP status and the API server's reason.
+ * The Kubernetes client's own message would contain the whole JSON body and all headers.
  */
 export async function unlessRefused(response: ResponseContext): Promise<ResponseContext> {
   const { httpStatusCode: code, headers } = response;

@@ -94,7 +94,7 @@ export function statusOf(error: unknown): number | undefined {
   return typeof error === 'object' && error !== null && 'code' in error && typeof error.code === 'number' ? error.code : undefined;
 }
 
-/** Returns why a request failed, without secrets. */
+/** Returns the error's message with secrets removed, cut to 500 characters. */
 export function describeApiError(error: unknown): string {
   return scrub(error instanceof Error ? error.message : String(error)).slice(0, 500);
 }
