@@ -1,8 +1,10 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { PlanFacts } from '../holds/facts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { machinesOf, mapOwners, describeOwner, type Owner } from '../state/owner.ts';
 import { withOperation } from '../state/update-state.ts';
+import type { Wait } from '../state/wait.ts';
 
 /** True if an old Machine may be removed before its replacement joins. With one control plane, that would remove etcd's last member. */
 export function mayLeaveFirst({ desired }: Pick<ClusterState, 'desired'>, { role }: Pick<Owner, 'role'>): boolean {
@@ -15,6 +17,26 @@ export function mayLeaveFirst({ desired }: Pick<ClusterState, 'desired'>, { role
  */
 export function noteNoSpareHost(state: ClusterState, owners: readonly Owner[]): ClusterState {
   return owners.reduce(noteFor, state);
+}
+
+/**
+ * Returns the owners that had no spare host and have one now, while a Machine of theirs waits for its data. Its successor should come first
+ * after all, because the data has nowhere else to go.
+ */
+export function ownersWithNewHost(state: ClusterState, waiting: readonly Wait[], { freeHosts }: PlanFacts): readonly Owner[] {
+  if (freeHosts?.known !== true) return [];
+  const held = waiting.flatMap(({ cause, role, subject }) => (cause?.type === 'data' && role !== undefined ? { role, name: subject } : []));
+  return held.filter((owner) => hasNoSpareHost(state, owner) && (freeHosts.value[describeOwner(owner)] ?? 0) > 0);
+}
+
+/** Undoes `noteNoSpareHost`. */
+export function noteSpareHost(state: ClusterState, owner: Owner): ClusterState {
+  const operation = operationOfOwner(state, owner);
+  if (operation?.withoutSpareHost === undefined) return state;
+  return withOperation(state, {
+    ...operation,
+    withoutSpareHost: operation.withoutSpareHost.filter((each) => each !== describeOwner(owner)),
+  });
 }
 
 export function hasDeletedMachine({ machines }: ClusterState, owner: Owner): boolean {

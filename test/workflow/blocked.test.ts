@@ -2,8 +2,12 @@ import { ApplicationFailure } from '@temporalio/activity';
 import { describe, expect, test } from 'vitest';
 import { attemptGeneration, type CommandTask } from '../../activities/runtime/progress.ts';
 import { lateStarts } from '../../domain/remediation/late-starts.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { describeOwner } from '../../domain/state/owner.ts';
 import { stepQuery } from '../../workflows/contracts/messages.ts';
+import { healthyFacts } from '../healthy-facts.ts';
 import { countCalls, desiredCluster, everyPassToo, isBlocked, namesOf, operationEnded, operationOf } from './cluster-fixture.ts';
+import { waitsFor } from './data-fixture.ts';
 import { createFakeWorld, kubeadmFailure } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
@@ -291,6 +295,43 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
     expect(operationOf(state).decisions).toBeUndefined();
     expect(namesOf(state, role)).toHaveLength(namesOf(world.created, role).length);
     expect(namesOf(state, role)).not.toContain(machine);
+  });
+
+  test.for([
+    { role: 'worker', verb: 'replace' },
+    { role: 'worker', verb: 'restart' },
+    { role: 'control-plane', verb: 'replace' },
+  ] as const)('a $role that waits for its data in a $verb gets its successor once a host is added', async ({ role, verb }) => {
+    const name = `added-${role}-${verb}`;
+    await using world = await startWithCluster(name, 3, 1);
+    const before = namesOf(world.created, role);
+    const [machine = ''] = before;
+    const owner = { role, name: world.created.machines.find((each) => each.name === machine)?.owner ?? '' };
+    let [counted, isFree] = [0, false];
+    world.facts = (machines) => ({
+      ...healthyFacts(machines),
+      data: { known: true, value: [{ claims: ['shop/db'], nodes: [machine] }] },
+      freeHosts: { known: true, value: { [describeOwner(owner)]: counted } },
+    });
+    world.failing.set('claimPlaces', () => (isFree ? undefined : lack('of 4 hosts 4 are in use')()));
+    await (verb === 'replace' ? send(name, verb, { machine }) : send(name, verb, { owner }));
+    await until(name, waitsFor('data', machine));
+
+    // A command makes the cluster workflow look at once, instead of at its next poll.
+    const look = (value: string) => send(name, 'annotate', { machine, set: { 'cluster.x-k8s.io/delete-machine': value }, remove: [] });
+    // Another cluster takes the host between the count and the claim.
+    const claims = countCalls(world, 'claimPlaces');
+    counted = 1;
+    await look('first');
+    const refused = await until(name, () => countCalls(world, 'claimPlaces') > claims);
+    expect(operationOf(refused)).toMatchObject({ phase: 'Running', withoutSpareHost: [describeOwner(owner)] });
+
+    isFree = true;
+    await look('second');
+    const hasSuccessor = (state: ClusterState) =>
+      state.machines.some((each) => each.role === role && each.phase === 'Running' && !before.includes(each.name));
+    const state = await until(name, (seen) => hasSuccessor(seen) && waitsFor('data', machine)(seen));
+    expect(namesOf(state, role)).toHaveLength(before.length + 1);
   });
 
   test('a lost heartbeat and an unavailable store use up no attempt and undo nothing, and the phase shows why it starts again', async () => {

@@ -12,6 +12,9 @@ import type { Machine } from '../../domain/state/machine.ts';
 import { nameMissingMachines, type NamedMachine, replicasToName } from '../../domain/plan/name-machines.ts';
 import type { PlannedSurge } from '../../domain/state/plan-parts.ts';
 import { outdatedControlPlanes } from '../../domain/rollout/rollout-turn.ts';
+import type { PlanFacts } from '../../domain/holds/facts.ts';
+import { planSteps } from '../../domain/plan/plan-steps.ts';
+import { noteSpareHost, ownersWithNewHost } from '../../domain/rollout/spare-hosts.ts';
 import type { Wait } from '../../domain/state/wait.ts';
 import { isFailure } from '../steps/repeat-kubeadm.ts';
 import { handleAllocationFailure } from './allocation-failure.ts';
@@ -43,6 +46,25 @@ export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly P
     return handleAllocationFailure(inbox, error, { state, running, surge });
   }
   return [];
+}
+
+/**
+ * Claims a host that has become free for the successor of a Machine that waits for its data. The state changes only after the claim: if
+ * counting and claiming disagreed, the workflow would otherwise switch between them without a pause.
+ */
+export async function takeNewHosts(inbox: ClusterInbox, waiting: readonly Wait[], facts: PlanFacts): Promise<void> {
+  for (const owner of ownersWithNewHost(inbox.current(), waiting, facts)) {
+    const as = (state: ClusterState) => noteSpareHost(state, owner);
+    try {
+      await allocateFor(inbox, { as, surge: planSteps(as(inbox.current()), facts).surge ?? [] });
+    } catch (error) {
+      if (isCancellation(error)) throw error;
+      if (isFailure(error, 'NoHostError')) continue;
+      // `ensureMachinesNamed` meets any other failure in the next pass, and handles it.
+      inbox.note((state) => ({ ...state, claimsUnsure: true }));
+    }
+    inbox.update(as);
+  }
 }
 
 /**

@@ -15,7 +15,7 @@ import { beginDue } from '../../domain/rollout/decide-due.ts';
 import { recordWindows } from '../../domain/plan/decide-windows.ts';
 import { stepsToStop } from '../../domain/progress/steps-to-stop.ts';
 import type { Wait } from '../../domain/state/wait.ts';
-import { ensureMachinesNamed } from './allocate-machines.ts';
+import { ensureMachinesNamed, takeNewHosts } from './allocate-machines.ts';
 import { askForHosts, nameReplacements } from './allocate-while-blocked.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { ClusterRecorder } from './cluster-recorder.ts';
@@ -65,6 +65,7 @@ export async function reconcile(
     facts = wanted.facts;
     const next = await followAgreed(inbox, { ...wanted, plan: withinRoom(inbox.current(), wanted.plan) });
     const waits = next.surge === undefined ? awaited : await ensureMachinesNamed(inbox, next.surge);
+    if (facts !== undefined) await takeNewHosts(inbox, next.waiting, facts);
     // Drops a plan that would block an operation if a gap in watching has restarted its deadline. Only a plan with `facts` has deadlines.
     if (facts !== undefined && wouldBlock(inbox.current(), next) && (await lookForGap(inbox))) return;
     // A command may have come during any of these waits. The plan knows nothing of it, so the next pass plans again.

@@ -59,8 +59,13 @@ test('a host with a volume is upgraded in place although a host is free, and hos
   expect(await workers()).toMatchObject([{ name: holder, version: newestRelease }]);
   await untilPodRuns(kubectl, 'db', holder);
 
+  // The free host becomes usable only while the Machine waits.
+  const taken = (await getMachines(installation, cluster)).map((machine) => hostAt(machine.address));
+  const spare = lent.hosts.find(({ name }) => !taken.includes(name))?.name ?? '';
+  await installation.succeed(['host', 'cordon', spare]);
   await installation.succeed(['host', 'drain', hostAt(address), '--yes', '--detach']);
   await untilWaitsFor(installation, cluster, `${holder} holds the data of claim default/data-db-0`);
+  await installation.succeed(['host', 'uncordon', spare]);
   await untilTrue('the replacement to run', async () => (await workers()).filter(({ phase }) => phase === 'Running').length === 2, {
     everyMs: 3_000,
   });
