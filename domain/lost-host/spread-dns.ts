@@ -103,6 +103,8 @@ function copyToEachNode({ metadata: { name, uid }, spec: { template } }: Deploym
   const { affinity, topologySpreadConstraints: _spread, containers, ...others } = template.spec;
   const spec = {
     selector: { matchLabels: nodeDnsLabels },
+    // Replacing a copy takes ten seconds, in which other Nodes answer for it. Half of them stay, in case the new ones do not start.
+    updateStrategy: { rollingUpdate: { maxUnavailable: '50%' } },
     template: {
       metadata: { ...template.metadata, labels: { ...template.metadata.labels, ...nodeDnsLabels } },
       spec: {

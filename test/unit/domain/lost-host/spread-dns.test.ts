@@ -21,6 +21,7 @@ test("each Node gets a small copy of the Deployment's Pod, which serves the Serv
   expect(copy).toMatchObject({
     metadata: { ownerReferences: [{ kind: 'Deployment', uid: 'uid-coredns' }] },
     spec: {
+      updateStrategy: { rollingUpdate: { maxUnavailable: '50%' } },
       template: {
         metadata: { labels: { 'k8s-app': 'kube-dns' } },
         spec: {
