@@ -1,3 +1,4 @@
+import { ownersInNeedOfHost } from '../rollout/spare-hosts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Evidence } from '../state/evidence.ts';
 import { automatic, type Operation, type OperationDecision } from '../state/operation.ts';
@@ -14,6 +15,8 @@ const refusals: readonly string[] = [
 ];
 
 const askEveryMs = 10_000;
+/** A Machine that cannot leave may wait for days. */
+const askForSpareEveryMs = 30_000;
 
 /**
  * Returns whether an operation is Blocked because no host was found for a Machine. Such an operation continues automatically once a host is
@@ -28,8 +31,9 @@ export function waitsForHost({ phase, evidence }: Pick<Operation, 'phase' | 'evi
 }
 
 /** Returns after how many milliseconds a cluster asks again for a host; undefined if no operation waits for one. */
-export function askForHostAfterMs({ operations }: Pick<ClusterState, 'operations'>): number | undefined {
-  return operations.some(waitsForHost) ? askEveryMs : undefined;
+export function askForHostAfterMs(state: ClusterState): number | undefined {
+  if (state.operations.some(waitsForHost)) return askEveryMs;
+  return ownersInNeedOfHost(state).length > 0 ? askForSpareEveryMs : undefined;
 }
 
 /** Returns the automatic decision to retry an operation that was blocked for lack of a host. It has the same form as a user's retry. */

@@ -1,10 +1,10 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { PlanFacts } from '../holds/facts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
-import { machinesOf, mapOwners, describeOwner, type Owner } from '../state/owner.ts';
+import { machinesOf, mapOwners, describeOwner, ownersIn, type Owner } from '../state/owner.ts';
+import { runningSteps } from '../state/plan-parts.ts';
 import { withOperation } from '../state/update-state.ts';
-import type { Wait } from '../state/wait.ts';
+import { heldMachines } from '../state/wait.ts';
 
 /** True if an old Machine may be removed before its replacement joins. With one control plane, that would remove etcd's last member. */
 export function mayLeaveFirst({ desired }: Pick<ClusterState, 'desired'>, { role }: Pick<Owner, 'role'>): boolean {
@@ -20,13 +20,17 @@ export function noteNoSpareHost(state: ClusterState, owners: readonly Owner[]): 
 }
 
 /**
- * Returns the owners that had no spare host and have one now, while a Machine of theirs waits for its data. Its successor should come first
- * after all, because the data has nowhere else to go.
+ * Returns the owners without a spare host whose old Machine cannot leave: its data, a hook or its drain holds it. They take a host that
+ * becomes free, because the data or the Pods may have nowhere else to go.
  */
-export function ownersWithNewHost(state: ClusterState, waiting: readonly Wait[], { freeHosts }: PlanFacts): readonly Owner[] {
-  if (freeHosts?.known !== true) return [];
-  const held = waiting.flatMap(({ cause, role, subject }) => (cause?.type === 'data' && role !== undefined ? { role, name: subject } : []));
-  return held.filter((owner) => hasNoSpareHost(state, owner) && (freeHosts.value[describeOwner(owner)] ?? 0) > 0);
+export function ownersInNeedOfHost(state: ClusterState): readonly Owner[] {
+  const held = new Set([
+    ...(state.holdUps ?? []).filter(({ cause }) => cause?.type === 'data' || cause?.type === 'hook').flatMap(heldMachines),
+    ...runningSteps(state).flatMap(({ longWait, machine }) => (longWait?.cause?.type === 'drain' ? (machine ?? []) : [])),
+  ]);
+  return ownersIn(state.desired).filter(
+    (owner) => hasNoSpareHost(state, owner) && machinesOf(state.machines, owner).some(({ name }) => held.has(name)),
+  );
 }
 
 /** Undoes `noteNoSpareHost`. */

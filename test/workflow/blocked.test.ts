@@ -2,6 +2,7 @@ import { ApplicationFailure } from '@temporalio/activity';
 import { describe, expect, test } from 'vitest';
 import { attemptGeneration, type CommandTask } from '../../activities/runtime/progress.ts';
 import { lateStarts } from '../../domain/remediation/late-starts.ts';
+import { askForHostAfterMs } from '../../domain/hosts/wait-for-host.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { describeOwner } from '../../domain/state/owner.ts';
 import { stepQuery } from '../../workflows/contracts/messages.ts';
@@ -9,6 +10,7 @@ import { healthyFacts } from '../healthy-facts.ts';
 import { countCalls, desiredCluster, everyPassToo, isBlocked, namesOf, operationEnded, operationOf } from './cluster-fixture.ts';
 import { waitsFor } from './data-fixture.ts';
 import { createFakeWorld, kubeadmFailure } from './fake-activities.ts';
+import { stuckDrain } from './stuck-drain.ts';
 import { useClusters } from './use-clusters.ts';
 
 const { env, startWorld, startWithCluster, apply, create, send, until, untilEnded, handleOf } = useClusters();
@@ -332,6 +334,22 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
       state.machines.some((each) => each.role === role && each.phase === 'Running' && !before.includes(each.name));
     const state = await until(name, (seen) => hasSuccessor(seen) && waitsFor('data', machine)(seen));
     expect(namesOf(state, role)).toHaveLength(before.length + 1);
+  });
+
+  test('a deleted worker whose drain is stuck gets its successor once a host is added', async () => {
+    const name = 'added-drain';
+    await using world = await startWithCluster(name, 1, 1, { world: createFakeWorld({ host: { drainNode: stuckDrain } }) });
+    const [machine = ''] = namesOf(world.created, 'worker');
+    world.failing.set('claimPlaces', lack('of 2 hosts 2 are in use'));
+    await send(name, 'replace', { machine });
+    await until(name, (state) => askForHostAfterMs(state) !== undefined && state.notices !== undefined);
+
+    world.failing.clear();
+    // A command makes the cluster workflow ask at once, instead of at its next poll.
+    await send(name, 'annotate', { machine, set: { 'cluster.x-k8s.io/delete-machine': '' }, remove: [] });
+    const state = await until(name, ({ machines }) => machines.some(({ role, phase }) => role === 'worker' && phase === 'Running'));
+    expect(namesOf(state, 'worker')).toHaveLength(2);
+    expect(askForHostAfterMs(state)).toBeUndefined();
   });
 
   test('a lost heartbeat and an unavailable store use up no attempt and undo nothing, and the phase shows why it starts again', async () => {

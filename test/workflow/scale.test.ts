@@ -20,6 +20,7 @@ import {
   refusedAs,
 } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
+import { stuckDrain, stuckOn } from './stuck-drain.ts';
 import { useClusters } from './use-clusters.ts';
 
 const { startWithCluster, apply, send, until, untilEnded } = useClusters();
@@ -250,22 +251,13 @@ test('running drains can be skipped, all at once or a single one', async () => {
 
 test('a stuck drain causes a notification, and ends by --skip or by a drain timeout that is applied meanwhile', async () => {
   const name = 'budget';
-  const budget = 'Pod shop/web-1: PodDisruptionBudget web allows no disruption now';
-  // The fake drain times out at once if a drain timeout is set, and otherwise hangs.
-  const drainNode = async ({ drainTimeoutMs }: { readonly drainTimeoutMs: number }) => {
-    if (drainTimeoutMs > 0) return { outcome: 'timeout', left: [budget] };
-    for (;;) {
-      Context.current().heartbeat();
-      await Context.current().sleep(50);
-    }
-  };
-  await using world = await startWithCluster(name, 1, 3, { world: createFakeWorld({ host: { drainNode } }) });
+  await using world = await startWithCluster(name, 1, 3, { world: createFakeWorld({ host: { drainNode: stuckDrain } }) });
   const { desired } = world.created;
   const told = (count: number) =>
     until(name, ({ notices = [] }) => notices.filter(({ delivery }) => delivery === 'delivered').length === count);
   await scale(name, poolOf(name), 2);
   const [first] = (await told(1)).notices ?? [];
-  expect(first).toMatchObject({ kind: 'Draining', reasons: [budget] });
+  expect(first).toMatchObject({ kind: 'Draining', reasons: [stuckOn] });
 
   // Scaling again supersedes the first scale operation, whose Machine removal is still running.
   await scale(name, poolOf(name), 1);

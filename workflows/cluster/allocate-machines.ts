@@ -14,7 +14,8 @@ import type { PlannedSurge } from '../../domain/state/plan-parts.ts';
 import { outdatedControlPlanes } from '../../domain/rollout/rollout-turn.ts';
 import type { PlanFacts } from '../../domain/holds/facts.ts';
 import { planSteps } from '../../domain/plan/plan-steps.ts';
-import { noteSpareHost, ownersWithNewHost } from '../../domain/rollout/spare-hosts.ts';
+import { noteSpareHost, ownersInNeedOfHost } from '../../domain/rollout/spare-hosts.ts';
+import { describeOwner } from '../../domain/state/owner.ts';
 import type { Wait } from '../../domain/state/wait.ts';
 import { isFailure } from '../steps/repeat-kubeadm.ts';
 import { handleAllocationFailure } from './allocation-failure.ts';
@@ -49,11 +50,12 @@ export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly P
 }
 
 /**
- * Claims a host that has become free for the successor of a Machine that waits for its data. The state changes only after the claim: if
+ * Claims a host that has become free for the successor of a Machine that cannot leave. The state changes only after the claim: if
  * counting and claiming disagreed, the workflow would otherwise switch between them without a pause.
  */
-export async function takeNewHosts(inbox: ClusterInbox, waiting: readonly Wait[], facts: PlanFacts): Promise<void> {
-  for (const owner of ownersWithNewHost(inbox.current(), waiting, facts)) {
+export async function takeNewHosts(inbox: ClusterInbox, facts: PlanFacts | undefined): Promise<void> {
+  for (const owner of ownersInNeedOfHost(inbox.current())) {
+    if (facts?.freeHosts?.known === true && facts.freeHosts.value[describeOwner(owner)] === 0) continue;
     const as = (state: ClusterState) => noteSpareHost(state, owner);
     try {
       await allocateFor(inbox, { as, surge: planSteps(as(inbox.current()), facts).surge ?? [] });

@@ -65,7 +65,7 @@ export async function reconcile(
     facts = wanted.facts;
     const next = await followAgreed(inbox, { ...wanted, plan: withinRoom(inbox.current(), wanted.plan) });
     const waits = next.surge === undefined ? awaited : await ensureMachinesNamed(inbox, next.surge);
-    if (facts !== undefined) await takeNewHosts(inbox, next.waiting, facts);
+    await takeNewHosts(inbox, facts);
     // Drops a plan that would block an operation if a gap in watching has restarted its deadline. Only a plan with `facts` has deadlines.
     if (facts !== undefined && wouldBlock(inbox.current(), next) && (await lookForGap(inbox))) return;
     // A command may have come during any of these waits. The plan knows nothing of it, so the next pass plans again.

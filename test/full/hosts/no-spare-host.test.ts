@@ -3,6 +3,7 @@ import { getNodes, isReady, kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { note } from '../../e2e/harness/note.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { getMachines } from '../../e2e/harness/views.ts';
+import { applyWorkload } from '../../e2e/harness/workload.ts';
 import { startHomeLab } from './home-lab.ts';
 
 const installed = useInstallation('no-spare-host');
@@ -68,4 +69,23 @@ test.for(['control-plane', 'md-0'])('on a full house, the successor of a deleted
   expect(stderr).toMatch(/- remove: [^]*\+ provision/);
   const nodes = await getNodes(await kubectlFor(installed(), cluster));
   expect(nodes.filter(isReady).filter(({ metadata }) => metadata.name !== old)).toHaveLength(3);
+});
+
+test('a deleted worker whose Pods have nowhere to go gets its successor once a host is free', async () => {
+  await slipway('scale', `md/${cluster}-md-0`, '--replicas', '1', '--yes');
+  const kubectl = await kubectlFor(installed(), cluster);
+  await kubectl('cordon', '--selector', 'node-role.kubernetes.io/control-plane');
+  await applyWorkload(installed(), kubectl);
+  await kubectl('rollout', 'status', 'deployment/guarded');
+  const old = (await machineNames()).find((name) => name.includes('md-0')) ?? '';
+  for (const { name } of lab.hosts) await slipway('host', 'cordon', name);
+  const deletion = installed().start(['delete', 'machine', old, '--yes']);
+  await expect.poll(deletion.story).toContain('PodDisruptionBudget');
+  // The budget lets the first Pod go once a second one runs.
+  await kubectl('scale', 'deployment/guarded', '--replicas', '2');
+  for (const { name } of lab.hosts) await slipway('host', 'uncordon', name);
+  const { code, stderr } = await deletion.ended;
+  note(stderr);
+  expect(code).toBe(0);
+  expect(await machineNames()).not.toContain(old);
 });
