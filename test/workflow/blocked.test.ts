@@ -312,8 +312,8 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
     let [counted, isFree] = [0, false];
     world.facts = (machines) => ({
       ...healthyFacts(machines),
-      data: { known: true, value: [{ claims: ['shop/db'], nodes: [machine] }] },
-      freeHosts: { known: true, value: { [describeOwner(owner)]: counted } },
+      data: { known: true, at: Date.now(), value: [{ claims: ['shop/db'], nodes: [machine] }] },
+      freeHosts: { known: true, at: Date.now(), value: { [describeOwner(owner)]: counted } },
     });
     world.failing.set('claimPlaces', () => (isFree ? undefined : lack('of 4 hosts 4 are in use')()));
     await (verb === 'replace' ? send(name, verb, { machine }) : send(name, verb, { owner }));

@@ -13,12 +13,13 @@ import { nameMissingMachines, type NamedMachine, replicasToName } from '../../do
 import type { PlannedSurge } from '../../domain/state/plan-parts.ts';
 import { outdatedControlPlanes } from '../../domain/rollout/rollout-turn.ts';
 import type { PlanFacts } from '../../domain/holds/facts.ts';
+import { lacksHost } from '../../domain/hosts/wait-for-host.ts';
 import { planSteps } from '../../domain/plan/plan-steps.ts';
 import { noteSpareHost, ownersInNeedOfHost } from '../../domain/rollout/spare-hosts.ts';
 import { describeOwner } from '../../domain/state/owner.ts';
 import type { Wait } from '../../domain/state/wait.ts';
 import { isFailure } from '../steps/repeat-kubeadm.ts';
-import { handleAllocationFailure } from './allocation-failure.ts';
+import { allocationEvidence, handleAllocationFailure } from './allocation-failure.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import { onHost } from '../contracts/host-activities.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
@@ -59,13 +60,11 @@ export async function takeNewHosts(inbox: ClusterInbox, facts: PlanFacts | undef
     const as = (state: ClusterState) => noteSpareHost(state, owner);
     try {
       await allocateFor(inbox, { as, surge: planSteps(as(inbox.current()), facts).surge ?? [] });
+      inbox.update(as);
     } catch (error) {
       if (isCancellation(error)) throw error;
-      if (isFailure(error, 'NoHostError')) continue;
-      // `ensureMachinesNamed` meets any other failure in the next pass, and handles it.
-      inbox.note((state) => ({ ...state, claimsUnsure: true }));
+      if (!lacksHost(allocationEvidence(error, inbox.current()))) inbox.note((state) => ({ ...state, claimsUnsure: true }));
     }
-    inbox.update(as);
   }
 }
 
