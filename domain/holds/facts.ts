@@ -3,6 +3,7 @@ import type { EtcdMember } from '../quorum/etcd-member.ts';
 import type { FreeHosts } from '../rollout/upgrade-way.ts';
 import { type Machine, isMade } from '../state/machine.ts';
 import type { Observed, ObservedData, ObservedNode } from '../state/observation.ts';
+import { describeOwner, type Owner } from '../state/owner.ts';
 
 /** Health of a static Pod on a control-plane Machine. */
 export type ObservedComponent = {
@@ -42,4 +43,9 @@ export type PlanFacts = {
 export function isGone(machine: Machine, { infrastructure }: PlanFacts): boolean {
   if (!isMade(machine) || !infrastructure.known) return false;
   return !infrastructure.value.some((found) => found.name === machine.name && found.state !== 'absent');
+}
+
+/** True if the free hosts were counted, and the owner can use none. */
+export function hasNoFreeHost(facts: PlanFacts | undefined, owner: Owner): boolean {
+  return facts?.freeHosts?.known === true && facts.freeHosts.value[describeOwner(owner)] === 0;
 }

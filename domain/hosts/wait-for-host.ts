@@ -15,7 +15,7 @@ const refusals: readonly string[] = [
 ];
 
 const askEveryMs = 10_000;
-/** A Machine that cannot leave may wait for days. */
+/** Interval for `ownersInNeedOfHost`. It is longer, because a Machine's removal may wait for days. */
 const askForSpareEveryMs = 30_000;
 
 /**

@@ -103,7 +103,7 @@ function copyToEachNode({ metadata: { name, uid }, spec: { template } }: Deploym
   const { affinity, topologySpreadConstraints: _spread, containers, ...others } = template.spec;
   const spec = {
     selector: { matchLabels: nodeDnsLabels },
-    // Replacing a copy takes ten seconds, in which other Nodes answer for it. Half of them stay, in case the new ones do not start.
+    // The default, one Pod at a time, takes ten seconds for each Node. The other half keeps serving DNS, also if the new Pods fail.
     updateStrategy: { rollingUpdate: { maxUnavailable: '50%' } },
     template: {
       metadata: { ...template.metadata, labels: { ...template.metadata.labels, ...nodeDnsLabels } },

@@ -9,7 +9,7 @@ import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { controlPlanesOf, type Machine } from '../state/machine.ts';
 import type { StepKind } from '../state/step.ts';
 import { nameMissingMachines, type NamedMachine } from './name-machines.ts';
-import type { PlanFacts } from '../holds/facts.ts';
+import { hasNoFreeHost, type PlanFacts } from '../holds/facts.ts';
 import { runningSteps, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import { planSteps, type ClusterStepPlan } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
@@ -26,7 +26,7 @@ import { rolloutId } from '../rollout/wanted-templates.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { machinesByName } from '../state/operations-of.ts';
 import { predictRounds, type Round } from './repeat-rounds.ts';
-import { describeOwner, findOwner, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
+import { findOwner, ownerOf, ownersIn } from '../state/owner.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits'>;
 
@@ -182,9 +182,8 @@ function projectSurge(state: ClusterState, surge: readonly PlannedSurge[], lacks
 }
 
 /** Makes the preview remove a deleted Machine first if no host is free for its replacement, as `handleAllocationFailure` does in the workflow. */
-function projectSuccessors(state: ClusterState, { freeHosts }: PlanFacts): ClusterState {
-  const isFull = (owner: Owner): boolean => freeHosts?.known === true && freeHosts.value[describeOwner(owner)] === 0;
-  const owners = ownersIn(state.desired).filter((owner) => isFull(owner) && couldFreeHost(state, owner));
+function projectSuccessors(state: ClusterState, facts: PlanFacts): ClusterState {
+  const owners = ownersIn(state.desired).filter((owner) => hasNoFreeHost(facts, owner) && couldFreeHost(state, owner));
   return noteNoSpareHost(state, owners);
 }
 

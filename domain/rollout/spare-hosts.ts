@@ -20,8 +20,8 @@ export function noteNoSpareHost(state: ClusterState, owners: readonly Owner[]): 
 }
 
 /**
- * Returns the owners without a spare host whose old Machine cannot leave: its data, a hook or its drain holds it. They take a host that
- * becomes free, because the data or the Pods may have nowhere else to go.
+ * Returns the owners in `withoutSpareHost` that have a Machine whose removal waits for its data, a hook or a long drain. The cluster
+ * workflow keeps asking for a host for them, because the data or the Pods may need a new Machine to move to.
  */
 export function ownersInNeedOfHost(state: ClusterState): readonly Owner[] {
   const held = new Set([

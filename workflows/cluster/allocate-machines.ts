@@ -12,11 +12,10 @@ import type { Machine } from '../../domain/state/machine.ts';
 import { nameMissingMachines, type NamedMachine, replicasToName } from '../../domain/plan/name-machines.ts';
 import type { PlannedSurge } from '../../domain/state/plan-parts.ts';
 import { outdatedControlPlanes } from '../../domain/rollout/rollout-turn.ts';
-import type { PlanFacts } from '../../domain/holds/facts.ts';
+import { hasNoFreeHost, type PlanFacts } from '../../domain/holds/facts.ts';
 import { lacksHost } from '../../domain/hosts/wait-for-host.ts';
 import { planSteps } from '../../domain/plan/plan-steps.ts';
 import { noteSpareHost, ownersInNeedOfHost } from '../../domain/rollout/spare-hosts.ts';
-import { describeOwner } from '../../domain/state/owner.ts';
 import type { Wait } from '../../domain/state/wait.ts';
 import { isFailure } from '../steps/repeat-kubeadm.ts';
 import { allocationEvidence, handleAllocationFailure } from './allocation-failure.ts';
@@ -51,12 +50,12 @@ export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly P
 }
 
 /**
- * Claims a host that has become free for the successor of a Machine that cannot leave. The state changes only after the claim: if
- * counting and claiming disagreed, the workflow would otherwise switch between them without a pause.
+ * Tries to allocate a new Machine for each of `ownersInNeedOfHost`. Removes the owner from `withoutSpareHost` only if that succeeds.
+ * Otherwise `handleAllocationFailure` would add it again, and each of the two changes would start another pass of the main loop.
  */
 export async function takeNewHosts(inbox: ClusterInbox, facts: PlanFacts | undefined): Promise<void> {
   for (const owner of ownersInNeedOfHost(inbox.current())) {
-    if (facts?.freeHosts?.known === true && facts.freeHosts.value[describeOwner(owner)] === 0) continue;
+    if (hasNoFreeHost(facts, owner)) continue;
     const as = (state: ClusterState) => noteSpareHost(state, owner);
     try {
       await allocateFor(inbox, { as, surge: planSteps(as(inbox.current()), facts).surge ?? [] });
